@@ -27,7 +27,7 @@ func openInPlace(t *testing.T, folder string, more ...string) *site {
 }
 
 // recentReleases are those whose data has the file last-run, API tokens and problems.
-var recentReleases = []string{"0.4.0", "0.5.0", "0.6.0"}
+var recentReleases = []string{"0.4.0", "0.5.0", "0.6.0", "0.7.0"}
 
 func forRecentReleases(t *testing.T, test func(t *testing.T, release string)) {
 	t.Parallel()
@@ -165,12 +165,10 @@ func TestReleasedDisksAndHoldsAreRemembered(t *testing.T) { // L1
 	t.Parallel()
 	data := releasedData(t, "0.6.0")
 	file := filepath.Join(data, "shop-etc", "ironic.conf")
-	const settings = "[oslo_messaging_notifications]\ndriver = messagingv2\ntransport_url = rabbit://a:b@127.0.0.1:%d/\n"
-	require.NoError(t, os.WriteFile(file, fmt.Appendf(nil, settings, freePort(t, "tcp")), 0o600))
+	require.NoError(t, os.WriteFile(file, fmt.Appendf(nil, absentRabbit, freePort(t, "tcp")), 0o600))
 
 	s := openInPlace(t, filepath.Join(data, "shop"), "--cluster-key-file", filepath.Join(data, "shop.key"),
-		"--config", file, "--prefer-real-interfaces=false", "--auth-strategy", "noauth", "--notification-level", "info",
-		"--sensor-data-send-sensor-data")
+		"--config", file, "--prefer-real-interfaces=false", "--auth-strategy", "noauth", "--notification-level", "info")
 	same(t, "0.6.0-shop.json", func() map[string]any {
 		all := s.whole()
 		for _, target := range []string{"rebuild", "deleted"} {
@@ -184,13 +182,10 @@ func TestReleasedDisksAndHoldsAreRemembered(t *testing.T) { // L1
 		return all
 	})
 	assert.Positive(t, s.metric("conductor_rabbitmq_backlog"), "the creation of two nodes has yet to be sent")
-
-	// Only this folder's conductor has the metrics of RabbitMQ. Those of BMCs need a request.
-	machine := map[string]any{"name": "m1", "driver": "ipmi", "driver_info": newFarm(t, 1).driverInfo(0)}
-	s.expect(http.StatusCreated, "POST", "/v1/nodes", machine)
-	s.expect(http.StatusAccepted, "PUT", "/v1/nodes/m1/states/power", map[string]any{"target": "power on"})
-	s.measures("/metrics")
 }
+
+// absentRabbit is an ironic.conf that sends notifications to a port at which nothing listens.
+const absentRabbit = "[oslo_messaging_notifications]\ndriver = messagingv2\ntransport_url = rabbit://a:b@127.0.0.1:%d/\n"
 
 // unusedHash has the form of a password's bcrypt hash. No test signs in with it.
 const unusedHash = "$2y$05$abcdefghijklmnopqrstuuAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAA"

@@ -26,6 +26,7 @@ func TestReleasedBackupsStartNothing(t *testing.T) { // L6
 		"0.4.0": {"deploy-waits": "deploy failed", "clean-holds": "clean hold"},
 		"0.5.0": {"deploy-waits": "deploy failed", "clean-holds": "clean hold"},
 		"0.6.0": {"deploy-waits": "deploy failed", "clean-holds": "clean hold"},
+		"0.7.0": {"deploy-waits": "deploy failed", "clean-holds": "clean hold"},
 	} {
 		t.Run(release, func(t *testing.T) {
 			dir := releasedData(t, release)

@@ -84,7 +84,10 @@ func sparse(name string, r io.Reader, size int64) error {
 }
 
 // underWay are nodes whose operations resume or time out when the folder is opened, so their answers change.
-var underWay = []string{"5eed0000-0000-4000-8000-000000000003", "5eed0000-0000-4000-8000-000000000024", "5eed0000-0000-4000-8000-00000000003d"}
+var underWay = []string{
+	"5eed0000-0000-4000-8000-000000000003", "5eed0000-0000-4000-8000-000000000024", "5eed0000-0000-4000-8000-00000000003d",
+	"5eed0000-0000-4000-8000-0000000001fd",
+}
 
 // whole is everything that the API returns for nodes and their resources, without links.
 func whole(t *testing.T, get func(path string) map[string]any) map[string]any {
@@ -320,6 +323,7 @@ func TestReleasedMembersOpen(t *testing.T) {
 	for release, answers := range map[string]string{
 		"0.1.0": "members.json", "0.2.0": "0.2.0-members.json", "0.3.0": "0.3.0-members.json",
 		"0.4.0": "0.4.0-members.json", "0.5.0": "0.5.0-members.json", "0.6.0": "0.6.0-members.json",
+		"0.7.0": "0.7.0-members.json",
 	} {
 		t.Run(release, func(t *testing.T) {
 			e := releasedMembers(t, release)
