@@ -9,7 +9,6 @@ import (
 
 	"ferrite/httpapi/internal/namedimages"
 	"ferrite/httpapi/internal/ops"
-	"ferrite/internal/clusterversion"
 	"ferrite/node"
 )
 
@@ -20,7 +19,6 @@ func (s *Server) newSite() *ops.Site {
 		Commands: c.Commands, Reader: c.Reader, Hardware: c.Hardware, Drives: c.Drives, Preflight: c.Preflight,
 		Images: namedimages.Catalog{Store: c.NamedImages}, Quota: s.quota, Served: c.Members.Served, AutoCleans: c.AutoCleans,
 		URLHosts: c.Guards.URLHosts, OwnAddresses: c.Guards.OwnAddresses, CommandWait: c.CommandWait, FailFlows: c.FailFlows,
-		HasFeature: func(f clusterversion.Feature) bool { return c.Versions == nil || c.Versions.Has(f) },
 	}
 }
 

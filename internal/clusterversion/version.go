@@ -36,18 +36,6 @@ type Feature struct {
 	Needs Version
 }
 
-// NovaBacklog keeps the newest power state of each instance until Nova has it. A member of 0.6.0 would not send those.
-var NovaBacklog = Feature{Name: "keeping Nova's power updates beyond the outbox's limits", Needs: V5}
-
-// IdempotencyKeys stores a receipt with a request's effect. A member of 0.6.0 would carry out a repeat.
-var IdempotencyKeys = Feature{Name: "honoring idempotency keys", Needs: V5}
-
-// RequestDigests stores what a deployment has asked for. A member of 0.6.0 would leave that to the next instance.
-var RequestDigests = Feature{Name: "comparing a repeated deployment with the first", Needs: V5}
-
-// HoldAuthors stores who has put many nodes into maintenance. A member of 0.6.0 would drop it.
-var HoldAuthors = Feature{Name: "selecting nodes by their latest maintenance reason", Needs: V5}
-
 // GaveUpNotes stores which errors are the power sync's own. A member of 0.7.0 would not show a wait for firmware beside one.
 var GaveUpNotes = Feature{Name: "clearing the error of a power failure without a delay", Needs: V6}
 

@@ -15,7 +15,6 @@ import (
 	"ferrite/httpapi/internal/namedimages"
 	"ferrite/httpapi/internal/quota"
 	"ferrite/httpapi/policy"
-	"ferrite/internal/clusterversion"
 	"ferrite/node"
 	"ferrite/openstack/keystone"
 	"ferrite/persistence"
@@ -33,7 +32,6 @@ type Site struct {
 
 	Served     func(*node.Node) error // nil if a live conductor has the node's group and drivers
 	AutoCleans func(*node.Node) bool
-	HasFeature func(clusterversion.Feature) bool
 
 	URLHosts     []string
 	OwnAddresses bool
