@@ -27,7 +27,7 @@ func TestKeysThatSshdIgnores(t *testing.T) {
 	require.NoError(t, err)
 	signer, err := ssh.NewSignerFromKey(private)
 	require.NoError(t, err)
-	signed := &ssh.Certificate{Key: signer.PublicKey(), CertType: ssh.UserCert}
+	signed := &ssh.Certificate{Key: signer.PublicKey(), CertType: ssh.UserCert, ValidPrincipals: []string{"debian"}}
 	require.NoError(t, signed.SignCert(rand.Reader, signer))
 	certificate := string(ssh.MarshalAuthorizedKey(signed))
 
