@@ -15,6 +15,7 @@ import (
 	"ferrite/fleet/enroll"
 	"ferrite/httpapi"
 	"ferrite/inventory"
+	"ferrite/node"
 	"ferrite/persistence"
 )
 
@@ -127,6 +128,44 @@ func TestARefusedMachineLeavesNoRecord(t *testing.T) {
 	}
 	c.want(400, "POST", arrivalPath, arrival(arrivingID, `,"port":[]`), admin)
 	assert.Contains(t, c.want(200, "POST", arrivalPath, arrival("a/b", ""), admin).get("error"), "Invalid uuid")
+}
+
+// A request whose outcome was unknown can be committed after its repeat has read the records.
+func TestARepeatedEnrollmentSucceedsIfTheFirstIsCommittedLate(t *testing.T) {
+	t.Parallel()
+	const port = `,"ports":[{"address":"52:54:00:00:00:aa"}]`
+	for _, c := range []struct {
+		late, more string
+		ports      int
+	}{
+		{"CreateNode", "", 0},
+		{"CreateMachine", port, 1},
+		{"CreateMachine", port + `,"manage":true`, 1},
+		{"SetProvision", port + `,"manage":true`, 1},
+	} {
+		w := newWorld(t)
+		committed := false
+		w.owner.before = func(id string, m node.Msg) (_ any, err error, _ bool) {
+			if committed || m.MsgName() != c.late {
+				return nil, nil, false
+			}
+
+			committed = true
+			if machine, ok := m.(inventory.CreateMachine); ok {
+				_, err = w.owner.machine(id, node.Meta{}, machine)
+			} else {
+				_, err = w.owner.step(id, node.Meta{}, m)
+			}
+			assert.NoError(t, err)
+			return nil, nil, false
+		}
+
+		assert.Nil(t, w.want(200, "POST", arrivalPath, arrival(arrivingID, c.more)).get("error"), "%+v", c)
+		assert.True(t, committed)
+		assert.Len(t, w.want(200, "GET", "/v1/ports", "").list("ports"), c.ports)
+		verified := w.want(200, "GET", "/v1/nodes/new", "").get("provision_state") == "manageable"
+		assert.Equal(t, strings.Contains(c.more, "manage"), verified)
+	}
 }
 
 func TestAProjectEnrollsOnlyItsOwnMachines(t *testing.T) {

@@ -114,3 +114,23 @@ func TestEnrollTakesThePortFromAFlag(t *testing.T) {
 	assert.Contains(t, transcript(command+"6230"), "127.1.0.1:6230")
 	assert.Regexp(t, "^2\n.*port", transcript(command+"ipmi"))
 }
+
+func TestEnrollKeepsWaitingThroughAnElection(t *testing.T) {
+	slow.Costly(t)
+	conductorWithNodes(t, 0)
+	target, err := url.Parse(os.Getenv("FERRITE_API"))
+	require.NoError(t, err)
+
+	var refused atomic.Bool
+	proxy := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		if r.URL.Path == "/v1/nodes/n1" && !refused.Swap(true) {
+			w.WriteHeader(http.StatusServiceUnavailable)
+			return
+		}
+		httputil.NewSingleHostReverseProxy(target).ServeHTTP(w, r)
+	}))
+	defer proxy.Close()
+
+	assert.Equal(t, "0\nmanageable: n1\n", transcript("node enroll n1 --driver fake-hardware --wait --api "+proxy.URL))
+	assert.True(t, refused.Load())
+}

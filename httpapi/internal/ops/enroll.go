@@ -6,10 +6,13 @@ package ops
 import (
 	"cmp"
 	"context"
+	"errors"
+	"reflect"
 	"strings"
 
 	"ferrite/fleet/enroll/intake"
 	"ferrite/httpapi/policy"
+	"ferrite/internal/errcode"
 	"ferrite/inventory"
 	"ferrite/inventory/wire"
 	"ferrite/node"
@@ -75,7 +78,27 @@ func (e enroller) run(ctx context.Context, plan func(wire.Arrival, intake.Record
 	ctx, cancel := context.WithTimeout(ctx, e.CommandWait)
 	defer cancel()
 
-	stage := plan(e.q.Arrival, e.records())
+	created := false
+	for try := 1; ; try++ {
+		read := e.records()
+		outcome, err := e.runStage(ctx, plan(e.q.Arrival, read))
+		created = created || outcome.Created
+		if try == writeTries || !e.overtaken(read, err) {
+			outcome.Created = created
+			return outcome, err
+		}
+	}
+}
+
+// overtaken reports whether a refusal may be due to a change of the machine's records since they were read. An earlier request whose
+// outcome was unknown can be committed that late.
+func (e enroller) overtaken(read intake.Records, err error) bool {
+	refusal, refused := errors.AsType[*node.Error](err)
+	clashes := refused && (refusal.Kind == node.Exists || refusal.Kind == node.Locked || refusal.Code == errcode.WrongState)
+	return clashes && e.Refresh() == nil && !reflect.DeepEqual(read, e.records())
+}
+
+func (e enroller) runStage(ctx context.Context, stage intake.Stage) (wire.Arrived, error) {
 	err := e.commit(ctx, stage.Protection)
 	if err == nil {
 		err = e.commit(ctx, stage.Writes)

@@ -34,10 +34,7 @@ func (e *enrollment) bring(ctx context.Context, api *client.Client, m *enroll.Ma
 	isNew := m.UUID == ""
 	a := m.Arrival(e.Wait)
 	for {
-		found, err := e.send(ctx, api, a)
-		for try := 1; try < enrollTries && client.Status(err) == http.StatusServiceUnavailable && ctxtime.Sleep(ctx, time.Second); try++ {
-			found, err = e.send(ctx, api, a)
-		}
+		found, err := whileUnavailable(ctx, func() (wire.Arrived, error) { return e.send(ctx, api, a) })
 		if found.State != "" {
 			m.UUID = a.UUID
 		}
@@ -51,6 +48,17 @@ func (e *enrollment) bring(ctx context.Context, api *client.Client, m *enroll.Ma
 		}
 		if err := awaitStage(ctx, api, m.Name, found); err != nil {
 			return "", err
+		}
+	}
+}
+
+// whileUnavailable repeats a call that gets 503, up to enrollTries times in all.
+func whileUnavailable[T any](ctx context.Context, call func() (T, error)) (T, error) {
+	for try := 1; ; try++ {
+		result, err := call()
+		mayRepeat := try < enrollTries && client.Status(err) == http.StatusServiceUnavailable
+		if !mayRepeat || !ctxtime.Sleep(ctx, time.Second) {
+			return result, err
 		}
 	}
 }
@@ -78,7 +86,7 @@ func awaitStage(ctx context.Context, api *client.Client, name string, found wire
 		ctxtime.Sleep(ctx, allocationPoll) // the next call reports the end of ctx
 	}
 
-	n, err := api.WaitProvision(ctx, name, found.Awaits)
+	n, err := whileUnavailable(ctx, func() (*client.Node, error) { return api.WaitProvision(ctx, name, found.Awaits) })
 	if err == nil || ctx.Err() != nil || n == nil {
 		return err
 	}
