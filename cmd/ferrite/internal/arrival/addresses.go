@@ -4,6 +4,7 @@
 package arrival
 
 import (
+	"cmp"
 	"encoding/pem"
 	"fmt"
 	"net"
@@ -14,6 +15,7 @@ import (
 	"ferrite/cmd/ferrite/internal/settings"
 	"ferrite/conductor/join"
 	"ferrite/internal/config"
+	"ferrite/internal/redact"
 	"ferrite/internal/textfile"
 )
 
@@ -22,17 +24,16 @@ const tftpServer = "pxe.tftp_server"
 // These settings may hold a conductor's own address.
 var (
 	listeners = []string{"api_listen", "boot_listen", "boot_tls_listen", "tftp_listen", "nats_listen", "ipmi.pet_listen", "redfish.event_listen"}
-	announced = []string{
-		"public_endpoint", "agent_api_url", "boot_url", "boot_tls_url", "deploy.external_http_url", "deploy.external_callback_url",
-		"console.socat_address", tftpServer,
-	}
+	apiURLs   = []string{"public_endpoint", "agent_api_url", "deploy.external_callback_url"}
+	bootURLs  = []string{"boot_url", "boot_tls_url", "deploy.external_http_url"}
+	bareHosts = []string{"console.socat_address", tftpServer}
 )
 
 // setAddresses puts all addresses into ferrite.yaml, because Ironic's options give way to those of Ferrite in groups.
-// If the hosts share their files, each gets its own address in place of that of the files' host.
+// If the hosts share their files, each gets its own address in place of that of the files' host, but not in the URL of a proxy.
 func (h *host) setAddresses(all []join.Host, shared bool) {
 	s := h.settings
-	for _, key := range slices.Concat(listeners, announced) {
+	for _, key := range slices.Concat(listeners, apiURLs, bootURLs, bareHosts) { // the URLs depend on the listeners
 		value := s.String(key)
 		if value == "" || !s.Given(key) {
 			continue
@@ -44,11 +45,58 @@ func (h *host) setAddresses(all []join.Host, shared bool) {
 		staysBehind := key == tftpServer && s.String("tftp_listen") == "" // new hosts do not have Ironic's TFTP server
 		isOwn := isMember || isIronics && !staysBehind && !everyHostHas(at)
 		listensInTrial := h.Loopback() && slices.Contains(listeners, key)
+		isURL := slices.Contains(apiURLs, key) || slices.Contains(bootURLs, key)
 
-		if shared && isOwn || listensInTrial {
+		switch {
+		case isOwn && isURL && !h.serves(key, value, shared):
+			h.warn(fmt.Sprintf("%s stays %s, which no conductor serves itself: unless a proxy there leads to Ferrite, correct it in each host's ferrite.yaml",
+				key, redact.URLs(value)))
+		case shared && isOwn || listensInTrial:
 			value = withHost(value, h.Address)
 		}
+		if isOwn && staysBehind {
+			h.warn(tftpServer + " names the conductors' hosts: run a TFTP server on each, or set tftp_listen")
+		}
 		h.site.Settings[key] = value
+	}
+}
+
+// serves reports whether the conductor listens at the port of a setting's URL, with its scheme. If the URL moves, that must be at the
+// host's address in the cluster.
+func (h *host) serves(key, value string, moves bool) bool {
+	u, err := url.Parse(value)
+	if err != nil {
+		return false
+	}
+
+	listener := h.listenerFor(key, u.Scheme == "https")
+	if listener == "" {
+		return false
+	}
+
+	listen := cmp.Or(h.site.Settings[listener], h.settings.String(listener))
+	at, port, err := net.SplitHostPort(listen)
+	if err != nil || port != cmp.Or(u.Port(), defaultPorts[u.Scheme]) {
+		return false
+	}
+
+	everywhere := at == "" || net.ParseIP(at).IsUnspecified()
+	return everywhere || sameHost(at, h.Address) || !moves && !config.Loopback(listen)
+}
+
+var defaultPorts = map[string]string{"http": "80", "https": "443"}
+
+// listenerFor returns the listener that could answer a setting's URL; "" = there is none.
+func (h *host) listenerFor(key string, tls bool) string {
+	switch {
+	case slices.Contains(bootURLs, key) && tls:
+		return "boot_tls_listen"
+	case slices.Contains(bootURLs, key):
+		return "boot_listen"
+	case tls == h.settings.HTTPS() && !h.settings.OnlySocket():
+		return "api_listen"
+	default:
+		return ""
 	}
 }
 
