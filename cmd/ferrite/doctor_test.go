@@ -174,3 +174,25 @@ func TestDoctorOfAnotherMachine(t *testing.T) {
 		}
 	}
 }
+
+// TestDoctorHidesAWordThatAServerRepeats: the report keeps such a word only in its own text.
+func TestDoctorHidesAWordThatAServerRepeats(t *testing.T) {
+	const echo = "the password hunter is wrong"
+	keystone := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
+		http.Error(w, echo, http.StatusUnauthorized)
+	}))
+	defer keystone.Close()
+	api := httptest.NewServer(ward{ready: echo, fleet: `{"nodes":9,"quarantined":1,"quarantine":[{"node_name":"n1","why":"` + echo + `"}]}`})
+	defer api.Close()
+
+	var out, errOut bytes.Buffer
+	run([]string{
+		"doctor", "--api", api.URL, "--no-probe", "--data-dir", t.TempDir(), "--api-listen", "127.0.0.1:0", "--nats-listen", "",
+		"--nova-auth-url", keystone.URL, "--nova-username", "ironic", "--nova-project-name", "service", "--nova-password", "hunter",
+	}, &out, &errOut)
+
+	report := out.String() + errOut.String()
+	if strings.Contains(report, "hunter") || strings.Count(report, "contains a secret") != 2 || !strings.Contains(report, "401 Unauthorized") {
+		t.Errorf("wanted Keystone's answer without the password, and the conductor's two left out:\n%s", report)
+	}
+}

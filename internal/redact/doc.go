@@ -14,12 +14,15 @@
 // are found by context: after a word like password or token, in a URL before the @, in a header of a login, between
 // the lines of a private key, as the hash of a password, as 32 bytes in base64.
 //
+// A mask in a familiar sentence gives away a secret that is a plain word. OwnText and Answer avoid that, where the caller can tell its
+// own sentences from what they quote.
+//
 // SecretName is the one list of words that mark a name as that of a secret. URLs, URLSecrets and NamedURLSecrets mask the logins and
 // signatures of URLs, for logs, for readers and for authors.
 //
 // # Concurrency
 //
-// Text and Holds may be called concurrently, once everything has been learnt.
+// The methods may be called concurrently, once everything has been learnt.
 //
 // # Failure
 //

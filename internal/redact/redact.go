@@ -24,6 +24,7 @@ const shortest = 4
 type Redactor struct {
 	secrets []string // as they are
 	forms   []string // as they may be written, the longest first
+	plain   []string // the secrets that may be words of any text
 }
 
 // New returns a Redactor that knows these secrets. Empty ones are ignored.
@@ -42,6 +43,9 @@ func (r *Redactor) Add(secrets ...string) {
 		}
 		r.secrets = append(r.secrets, s)
 		r.forms = append(r.forms, forms(s)...)
+		if plainWord.MatchString(s) {
+			r.plain = append(r.plain, s)
+		}
 	}
 	slices.SortFunc(r.forms, func(a, b string) int { return cmp.Or(cmp.Compare(len(b), len(a)), cmp.Compare(a, b)) })
 	r.forms = slices.Compact(r.forms)

@@ -41,7 +41,7 @@ func (e *examination) conductor() {
 		if ailment == "" {
 			e.add(areaConductor.OK("ready", "%s answers in %s", where, took.Round(10*time.Microsecond)))
 		} else {
-			e.add(areaConductor.Warn("ready", where+" is ready, but "+clip(ailment), "a conductor without trouble", e.unlessTroubled("see the findings about its disk")))
+			e.add(areaConductor.Warn("ready", where+" is ready, but "+e.quote(ailment), "a conductor without trouble", e.unlessTroubled("see the findings about its disk")))
 		}
 	case status == http.StatusServiceUnavailable:
 		e.up = true
@@ -50,7 +50,7 @@ func (e *examination) conductor() {
 		if strings.Contains(string(body), "waits for ") {
 			do = "start the others, or fix their disks or the network to them; this conductor then resumes automatically"
 		}
-		e.add(areaConductor.Fail("ready", where+" is not ready: "+clip(string(body)), "200 of /readyz", e.unlessTroubled(do)))
+		e.add(areaConductor.Fail("ready", where+" is not ready: "+e.quote(string(body)), "200 of /readyz", e.unlessTroubled(do)))
 	default:
 		e.add(areaConductor.Fail("ready", fmt.Sprintf("%s answers /readyz with %d: it is not a conductor", where, status), "a conductor's API", "correct --api, or stop what holds the port"))
 		return
@@ -58,6 +58,7 @@ func (e *examination) conductor() {
 	if e.pid == 0 && e.api.derived {
 		if p := doctor.Look(e.cfg.APIListen); strings.HasPrefix(p.Command, "ferrite") {
 			e.pid = p.PID
+			e.known = knownSecrets(e) // with those of that process
 			e.add(areaConductor.Warn("data folder", fmt.Sprintf("the conductor (process %d) does not use %s", e.pid, e.cfg.DataDir), "the data folder of the conductor that runs", "give doctor the same --config, flags and environment"))
 		}
 	}
@@ -96,10 +97,13 @@ func clip(s string) string {
 	return s
 }
 
+// quote prepares a text of the conductor for a finding.
+func (e *examination) quote(s string) string { return clip(e.known.Answer(s)) }
+
 // reason extracts the message from a JSON error response.
-func reason(body []byte) string {
+func (e *examination) reason(body []byte) string {
 	text, _ := cmdutil.Fault(body)
-	return clip(cmp.Or(text, string(body)))
+	return e.quote(cmp.Or(text, string(body)))
 }
 
 // members checks which conductors are serving.
@@ -169,10 +173,10 @@ func (e *examination) nodes() {
 		e.add(areaConductor.Warn("nodes", "this conductor's version does not report them", "a newer one", `restart the conductor to use the new binary; for a cluster, follow docs/guides/UPGRADE.md`))
 		return
 	case status == http.StatusServiceUnavailable:
-		e.add(areaConductor.Warn("nodes", fmt.Sprintf("%d: %s", status, reason(body)), "their states", e.unlessTroubled(quorumNeeded)))
+		e.add(areaConductor.Warn("nodes", fmt.Sprintf("%d: %s", status, e.reason(body)), "their states", e.unlessTroubled(quorumNeeded)))
 		return
 	default:
-		e.add(areaConductor.Warn("nodes", fmt.Sprintf("%d: %s", status, reason(body)), "their states", "ask on the conductor's own machine, or sign in"))
+		e.add(areaConductor.Warn("nodes", fmt.Sprintf("%d: %s", status, e.reason(body)), "their states", "ask on the conductor's own machine, or sign in"))
 		return
 	}
 	f := e.fleet
@@ -186,7 +190,7 @@ func (e *examination) nodes() {
 		e.add(areaConductor.OK("maintenance", "no node with a fault, %d by users", f.Maintenance["none"]))
 	}
 	if f.Quarantined > 0 {
-		e.add(areaConductor.Fail("quarantine", fmt.Sprintf("%d: %s; the first because of: %s", f.Quarantined, names(f.Quarantine), clip(f.Quarantine[0].Why)), "none: a bug caused the quarantine",
+		e.add(areaConductor.Fail("quarantine", fmt.Sprintf("%d: %s; the first because of: %s", f.Quarantined, names(f.Quarantine), e.quote(f.Quarantine[0].Why)), "none: a bug caused the quarantine",
 			"keep the log and report it (ferrite support-bundle); \"ferrite node release NODE --allow unknown-state\" puts a node back"))
 	} else {
 		e.add(areaConductor.OK("quarantine", "no node"))

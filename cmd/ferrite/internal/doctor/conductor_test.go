@@ -16,6 +16,7 @@ import (
 
 	"ferrite/cmd/ferrite/internal/cmdutil"
 	"ferrite/internal/config"
+	"ferrite/internal/redact"
 )
 
 func TestFirmwareWorkIsNotReportedAsNothingUnderWay(t *testing.T) {
@@ -38,7 +39,7 @@ func TestAConductorThatIsReadyWithTroubleIsStillAConductor(t *testing.T) {
 	target, err := newAPITarget(&cmdutil.API{URL: server.URL}, settings, "")
 	require.NoError(t, err)
 
-	e := &examination{ctx: t.Context(), settings: settings, api: target}
+	e := &examination{ctx: t.Context(), settings: settings, api: target, known: redact.New()}
 	e.conductor()
 	assert.True(t, e.up)
 	assert.Contains(t, fmt.Sprint(e.findings), server.URL+" is ready, but the disk is nearly full")

@@ -108,6 +108,7 @@ func examine(c *cobra.Command, version string, a *cmdutil.API, probe bool) (*exa
 		return nil, err
 	}
 	e.pid = doctor.Holder(e.cfg.DataDir)
+	e.known = knownSecrets(e)
 	at := len(e.findings)
 	e.conductor() // first, because other checks need its data; reported after the machine
 	e.logins()
@@ -129,9 +130,8 @@ func examine(c *cobra.Command, version string, a *cmdutil.API, probe bool) (*exa
 	e.standIns()
 	e.unreadSources()
 	e.classes()
-	e.known = knownSecrets(e)
 	for i := range e.findings { // errors may quote their input
-		e.findings[i].Found = e.known.Text(e.findings[i].Found)
+		e.findings[i].Found = e.known.OwnText(e.findings[i].Found)
 	}
 	return e, nil
 }

@@ -171,7 +171,7 @@ func (e *examination) readings() {
 	case status == http.StatusUnauthorized:
 		e.add(areaConductor.Warn("log", "the API requires a login", "a user of the API", "--user and --password-file, or FERRITE_API_USER and FERRITE_API_PASSWORD"))
 	case status != http.StatusOK:
-		e.add(areaConductor.Fail("log", fmt.Sprintf("a read is answered with %d: %s", status, reason(body)), "a read that the log confirms", e.unlessTroubled(quorumNeeded)))
+		e.add(areaConductor.Fail("log", fmt.Sprintf("a read is answered with %d: %s", status, e.reason(body)), "a read that the log confirms", e.unlessTroubled(quorumNeeded)))
 	case e.api.stale != "":
 		e.add(areaConductor.Fail("log", "a read is answered by what was known "+e.api.stale+" s ago, and so is what follows", "a read that the log confirms", e.unlessTroubled(quorumNeeded)))
 	case took > time.Second:

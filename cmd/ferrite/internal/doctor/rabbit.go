@@ -32,7 +32,7 @@ func (e *examination) rabbit() {
 	}
 	for _, a := range answers {
 		if a.Err != nil {
-			e.add(report("host", a.Address+": "+ui.Plain(a.Err.Error()), "a broker that accepts the login",
+			e.add(report("host", a.Address+": "+ui.Plain(e.known.Answer(a.Err.Error())), "a broker that accepts the login",
 				"start it, or correct transport_url and oslo_messaging_rabbit.ssl*; operations continue meanwhile"))
 		}
 	}

@@ -112,6 +112,8 @@ type bundle struct {
 	options  supportOptions
 	logged   func() ([]string, error) // returns the end of the log, which is read once
 	files    []bundled
+
+	masksWord bool // a part had a secret that is a plain word
 }
 
 // bundled is a part as it will be written.
@@ -130,6 +132,7 @@ func (b *bundle) collect(p part) {
 		f.text = keepEnd(b.redactor.Text(text), maxPart)
 	}
 	b.files = append(b.files, f)
+	b.masksWord = b.masksWord || b.redactor.HoldsWord(text)
 }
 
 // keepEnd returns the last whole lines of a text, with a note about the truncation.
@@ -201,6 +204,9 @@ func (b *bundle) tell(w io.Writer, file string) {
 		} else {
 			fmt.Fprintf(w, "  %-16s %8d bytes  %s\n", f.name, len(f.text), f.what)
 		}
+	}
+	if b.masksWord {
+		ui.Warn(w, "a password is a plain word that occurs in the bundle, so readers can guess it from its masks: change it before you share the bundle")
 	}
 }
 

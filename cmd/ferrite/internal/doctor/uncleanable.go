@@ -42,7 +42,7 @@ func (e *examination) nextCleanings() {
 		e.add(areaConductor.OK(check, "its plan finds no problem on %s", prose.Count(all.checked, "node")))
 	}
 	for _, kind := range slices.Sorted(maps.Keys(all.byKind)) {
-		e.add(areaConductor.Warn("cleaning, "+kind, describeUncleanable(all.byKind[kind]), wanted,
+		e.add(areaConductor.Warn("cleaning, "+kind, e.describeUncleanable(all.byKind[kind]), wanted,
 			`correct these nodes, or provide is refused and an undeploy fails; GET /v1/x/uncleanable has the reason for each (docs/reference/STEPS.md)`))
 	}
 }
@@ -84,12 +84,12 @@ func (e *examination) planCleanings(timeout time.Duration) (all cleanings, statu
 }
 
 // describeUncleanable names nodes with one kind of problem, and explains that of the first.
-func describeUncleanable(nodes []uncleanable) string {
+func (e *examination) describeUncleanable(nodes []uncleanable) string {
 	names := make([]string, len(nodes))
 	for i, n := range nodes {
 		names[i] = n.Node
 	}
 	ranges := hostrange.Shorten(hostrange.Fold(names), uncleanableNames)
 	reason := cmp.Or(nodes[0].Reason, "you may not read the reason")
-	return fmt.Sprintf("it would fail on %s: %s; %s: %s", prose.Count(len(nodes), "node"), ranges, nodes[0].Node, clip(reason))
+	return fmt.Sprintf("it would fail on %s: %s; %s: %s", prose.Count(len(nodes), "node"), ranges, nodes[0].Node, e.quote(reason))
 }
