@@ -196,6 +196,13 @@ func TestImageCommands(t *testing.T) {
 	succeeds(t, "image delete os")
 	assert.Regexp(t, `^1\n.*no image is named "os"`, transcript("image delete os"))
 	assert.Regexp(t, `^2\n.*no image is named "os"`, transcript("node deploy n1 --image os"))
+
+	const inGlance = "00000000-0000-4000-8000-0000000000aa"
+	for _, command := range []string{"node deploy n1 --image ", "node deploy n1 --image glance://", "image add os "} {
+		assert.Regexp(t, `^2\n.*Glance.*instance_info.image_source.*node provision deploy`, transcript(command+inGlance))
+	}
+	succeeds(t, "image add "+inGlance+" file:///a.raw")
+	assert.Contains(t, transcript("node deploy n1 --image "+inGlance), "which writes nothing", "a name may look like a UUID")
 }
 
 func TestCleaningTraitsAndAllocations(t *testing.T) {

@@ -40,7 +40,18 @@ func IsImageName(text string) bool { return imageName.MatchString(text) }
 
 // UnknownImage is the error for a name that the catalog does not have.
 func UnknownImage(name string) error {
-	return errcode.Mark(errcode.UnknownImage, fmt.Errorf(`no image is named %.80q: see "ferrite image list"`, name))
+	advice := cmp.Or(RefuseGlance(name), errors.New(`see "ferrite image list"`))
+	return errcode.Mark(errcode.UnknownImage, fmt.Errorf("no image is named %.80q: %w", name, advice))
+}
+
+// RefuseGlance returns the error for an image in Glance, which only Ironic's requests can deploy; nil = the source is no such image.
+func RefuseGlance(source string) error {
+	id := node.GlanceID(source)
+	if id == "" {
+		return nil
+	}
+	return fmt.Errorf(`an image in Glance cannot be given here: deploy it with "ferrite node set NODE instance_info.image_source=%s" `+
+		`and "ferrite node provision deploy NODE"`, id)
 }
 
 // CheckNamed refuses an image that the catalog cannot take.
@@ -69,7 +80,7 @@ func (i Image) CheckPublic() error {
 func (i Image) check() error {
 	switch {
 	case !isWeb(i.URL) && !strings.HasPrefix(i.URL, "file:///") && !strings.HasPrefix(i.URL, "oci://"):
-		return errors.New("the image's URL is invalid: wanted http://, https://, oci:// or file:///")
+		return cmp.Or(RefuseGlance(i.URL), errors.New("the image's URL is invalid: wanted http://, https://, oci:// or file:///"))
 	case i.Checksum == "" && isWeb(i.URL):
 		return errors.New("the checksum is missing: wanted the image's SHA-256 or SHA-512")
 	case i.Checksum != "" && i.algorithm() == "" && !isWeb(i.Checksum) && !strings.HasPrefix(i.Checksum, "file:///"):

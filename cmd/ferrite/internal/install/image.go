@@ -48,6 +48,9 @@ func Describe(ctx context.Context, log io.Writer, given Image) (found Image, con
 	if !slices.Contains([]string{"", image.Raw, image.QCOW2}, given.Format) {
 		return given, content, cmdutil.Usagef("--format is %q: wanted raw or qcow2", given.Format)
 	}
+	if err := instance.RefuseGlance(given.URL); err != nil {
+		return given, content, cmdutil.Usage(err)
+	}
 	if registry.Names(given.URL) {
 		if _, err := registry.Repository(given.URL); err != nil {
 			return given, content, cmdutil.Usagef("image: %w", err)
