@@ -74,3 +74,13 @@ func TestAStopClosesASilentConnection(t *testing.T) {
 	require.NoError(t, w.api.Shutdown(ctx))
 	assert.Empty(t, c.closed())
 }
+
+// curl sends both if a script and its wrapper each name one. From 1.79 on, fasthttp refuses that.
+func TestTwoContentTypesAreAccepted(t *testing.T) {
+	w := newWorld(t)
+	w.seed()
+
+	const types = "Content-Type: application/json\r\nContent-Type: application/json; charset=utf-8\r\n"
+	status, text, _ := dial(t, w.real()).send(putMaintenance, types, "Content-Length: 2\r\n\r\n{}").next()
+	assert.Equal(t, http.StatusAccepted, status, text)
+}
