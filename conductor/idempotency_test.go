@@ -164,7 +164,7 @@ func TestWhatAKeyRefuses(t *testing.T) { // R6
 		assert.Equal(t, "replayed", power(`"k"`, "n1", "power on").fate)
 		assert.Equal(t, 422, power("k", "n1", "power off").status)
 		assert.Equal(t, 422, power("k", "n2", "power on").status)
-		assert.Equal(t, 400, power(`""`, "n1", "power on").status)
+		assert.Equal(t, keyedAnswer{status: 202, location: "/v1/nodes/n1/states", fate: "ignored"}, power(`""`, "n1", "power on"))
 		assert.Equal(t, 400, power(strings.Repeat("k", 256), "n1", "power on").status)
 		assert.Equal(t, keyedAnswer{status: 202, location: "/v1/nodes/n1/states"}, power("", "n1", "power off"))
 		assert.Equal(t, "ignored", keyedRequest{"k", "POST", "chassis", "{}"}.send(t, c).fate)
