@@ -50,14 +50,14 @@ func (n *Node) StayedOff() bool {
 	return n.WantedPower == PowerOn && n.PowerState == PowerOff && !n.Maintenance
 }
 
-// MeantOff reports whether a machine is recorded as off, is being switched off, or may still obey a power-off that has failed.
+// MeantOff reports whether a machine is recorded as off, is being switched off, or has had a power-off whose outcome is unknown.
 func (n *Node) MeantOff() bool {
 	if n.TargetPowerState != "" {
 		return n.TargetPowerState == PowerOff
 	}
 
-	mayObey := n.Overdue != nil && n.Overdue.State == PowerOff
-	return n.PowerState == PowerOff || mayObey
+	mayHaveObeyed := n.PowerState == PowerUnknown && n.Overdue != nil && n.Overdue.State == PowerOff
+	return n.PowerState == PowerOff || mayHaveObeyed
 }
 
 // SyncClearsError reports whether a good reading clears the node's last_error. Unlike in Ironic, a failed or held node keeps it: that the

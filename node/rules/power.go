@@ -79,7 +79,7 @@ func (s *step) openPower(target node.PowerState, timeout time.Duration, sync boo
 		s.notice(node.Notice{Action: "power_set", Status: node.Start, ToPower: target, Node: s.snap()})
 	}
 	n.TargetPowerState = target.Final()
-	belief.Commanded(n)
+	belief.Requested(&s.env, n, target.Final())
 	keepsError := n.ProvisionState.Row().Failure || sync && s.hasFreshError()
 	if !keepsError {
 		n.LastError = ""
@@ -206,6 +206,7 @@ func (s *step) powerDone(m node.Done) (node.Decision, error) {
 			n.DriverInternalInfo = bootedOnce(n.DriverInternalInfo)
 		}
 		n.PowerState, n.TargetPowerState = target.Final(), ""
+		belief.Commanded(n)
 		endWriteWait(n)
 		s.closePower()
 		s.notice(node.Notice{Action: "power_set", Status: node.End, ToPower: target, PowerUpdate: target.IsReboot() || !m.Already})

@@ -5,6 +5,7 @@ package rules
 
 import (
 	"testing"
+	"time"
 
 	"github.com/stretchr/testify/require"
 
@@ -49,27 +50,68 @@ func TestAMachineThatARebootLeftOffIsStartedOrListed(t *testing.T) { // P11
 	}
 }
 
-func TestAChildThatLostPowerWithItsParentIsNotStarted(t *testing.T) { // P8, P11
-	lateOff := &node.Overdue{State: node.PowerOff}
+func TestARetryKeepsThePatienceOfAFailedReboot(t *testing.T) { // P11
+	r := installed(t, node.Active)
+	r.n.PowerState = node.PowerOn
+	r.send(node.SetPower{Target: node.Rebooting})
+	r.send(node.Done{Op: r.n.Intent.ID, Count: r.n.Intent.Count})
+	r.send(node.Done{Op: r.n.Intent.ID, Count: r.n.Intent.Count, Err: "no answer", Unknown: true})
+
+	r.send(node.SetPower{Target: node.PowerOn})
+	r.send(node.Done{Op: r.n.Intent.ID, Count: r.n.Intent.Count, ReadErr: "no answer"})
+	for range r.env.Policy.MaxRetries + 1 {
+		r.send(node.SyncSample{Rev: r.n.Rev, Failed: true, Err: "no answer"})
+	}
+
+	r.send(node.SyncSample{Rev: r.n.Rev, State: node.PowerOff})
+	require.Equal(t, node.PowerOn, r.n.TargetPowerState)
+}
+
+func TestAChildFollowsThePowerOfItsParent(t *testing.T) { // P8, P11
+	const on, off = node.PowerOn, node.PowerOff
+	now := installed(t, node.Active).env.Now
+	switched := func(ago time.Duration) map[string]any {
+		return map[string]any{node.SwitchedAtKey: now.Add(-ago).Format(node.SwitchedAtLayout)}
+	}
+	late := func(state node.PowerState) *node.Overdue { return &node.Overdue{State: state, Till: now.Add(time.Minute)} }
+
 	for name, c := range map[string]struct {
-		parent          node.Node
-		started, listed bool
+		parent node.Node
+		own    map[string]any
+		read   node.PowerState
+		want   string
 	}{
-		"on":               {parent: node.Node{PowerState: node.PowerOn}, started: true},
-		"starting":         {parent: node.Node{PowerState: node.PowerOff, TargetPowerState: node.PowerOn}, started: true},
-		"off":              {parent: node.Node{PowerState: node.PowerOff}},
-		"shutting down":    {parent: node.Node{PowerState: node.PowerOn, TargetPowerState: node.PowerOff}},
-		"outcome unknown":  {parent: node.Node{Overdue: lateOff}},
-		"after its outage": {parent: node.Node{PowerState: node.PowerOff, WantedPower: node.PowerOn}, listed: true},
+		"on":                 {parent: node.Node{PowerState: on}, read: off, want: "forced"},
+		"ignoring a request": {parent: node.Node{PowerState: on, Overdue: late(off)}, read: off, want: "forced"},
+		"rebooting":          {parent: node.Node{PowerState: on, TargetPowerState: on}, read: off, want: "waits"},
+		"shutting down":      {parent: node.Node{PowerState: on, TargetPowerState: off}, read: off, want: "waits"},
+		"owed a start":       {parent: node.Node{ProvisionState: node.Active, PowerState: on, Overdue: late(on)}, read: off, want: "waits"},
+		"off":                {parent: node.Node{PowerState: off}, read: off, want: "believed"},
+		"outcome unknown":    {parent: node.Node{Overdue: late(off)}, read: off, want: "believed"},
+		"after its outage":   {parent: node.Node{PowerState: off, WantedPower: on}, read: off, want: "listed"},
+		"just started":       {parent: node.Node{PowerState: on, DriverInternalInfo: switched(time.Minute)}, read: on, want: "believed"},
+		"started long ago":   {parent: node.Node{PowerState: on, DriverInternalInfo: switched(time.Hour)}, read: on, want: "forced"},
+		"started before the child's power-off": {
+			parent: node.Node{PowerState: on, DriverInternalInfo: switched(time.Minute)}, own: switched(time.Second), read: on, want: "forced",
+		},
 	} {
 		r := installed(t, node.Active)
-		c.parent.UUID = "parent"
-		r.n.PowerState, r.n.ParentNode = node.PowerOn, "parent"
+		c.parent.UUID, r.n.ParentNode = "parent", "parent"
 		r.env.Facts.Kin = onlyParent{&c.parent}
+		r.n.PowerState, r.n.DriverInternalInfo = map[node.PowerState]node.PowerState{on: off, off: on}[c.read], c.own
 
-		r.send(node.SyncSample{Rev: r.n.Rev, State: node.PowerOff})
-		require.Equal(t, c.started, r.n.TargetPowerState == node.PowerOn, name)
-		require.Equal(t, c.started, r.n.PowerState == node.PowerOn, name)
-		require.Equal(t, c.listed, r.n.StayedOff(), name)
+		r.send(node.SyncSample{Rev: r.n.Rev, State: c.read})
+
+		got := "waits"
+		switch {
+		case r.n.Intent != nil:
+			got = "forced"
+		case r.n.StayedOff():
+			got = "listed"
+		case r.n.PowerState == c.read:
+			got = "believed"
+		}
+		require.Equal(t, c.want, got, name)
+		require.Zero(t, r.n.SyncFails, name)
 	}
 }

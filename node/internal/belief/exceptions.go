@@ -59,14 +59,7 @@ func (r *reading) excusedDifference() (verdict Verdict, found bool) {
 	if why := r.objection(); why != noReason {
 		return r.believe(why), true
 	}
-	if parent := r.parentThatIsOff(); parent != nil { // a power-on would start that one too
-		lostInOutage := r.AfterGap || parent.WantedPower == node.PowerOn
-		if lostInOutage {
-			rememberRunning(r.n)
-		}
-		return r.believe(ParentOff), true
-	}
-	return Verdict{}, false
+	return r.followParent()
 }
 
 // explanation says why the machine may be right, and its record wrong.
@@ -111,21 +104,6 @@ func (r *reading) objection() Reason {
 	default:
 		return noReason
 	}
-}
-
-// parentThatIsOff returns the ancestor without whose power the machine has gone off; nil = there is none.
-func (r *reading) parentThatIsOff() *node.Node {
-	kin := r.env.Facts.Kin
-	if kin == nil || r.State != node.PowerOff {
-		return nil
-	}
-
-	for _, parent := range node.Feeders(kin, r.n) {
-		if parent.MeantOff() {
-			return parent
-		}
-	}
-	return nil
 }
 
 func isEnrolledInUse(p protection.Protection) bool {

@@ -59,8 +59,16 @@ func Expect(env *node.Env, n *node.Node, target node.PowerState) {
 	n.Overdue = &node.Overdue{State: target, Till: deadline(env)}
 }
 
-// Commanded notes a new power command, which replaces what was expected of earlier ones.
+// Commanded notes a power command that has succeeded, which replaces what was expected of earlier ones.
 func Commanded(n *node.Node) { n.Overdue = nil }
+
+// Requested is Commanded for a power action that begins. Another try at a start that is owed leaves it owed.
+func Requested(env *node.Env, n *node.Node, target node.PowerState) {
+	triesAgain := target == node.PowerOn && owesStart(env, n)
+	if !triesAgain {
+		Commanded(n)
+	}
+}
 
 // CommandFailed records the state that was read after a failed request, or none. With a record from before the command,
 // the sync would undo the request. A record that equals the target stays.

@@ -30,7 +30,7 @@ const (
 // Reason says why a reading is believed.
 type Reason uint8
 
-// The reasons. All but NotForced are exceptions, which exceptions.go explains.
+// The reasons. All but NotForced are exceptions, which exceptions.go and parents.go explain.
 const (
 	noReason Reason = iota
 	NotForced
@@ -48,6 +48,7 @@ const (
 	HarmsRelative
 	StartedInMaintenance
 	ParentOff
+	ParentStarted
 )
 
 // Suspicion is a sign that a machine is in use, although its record may not say so.
