@@ -8,6 +8,7 @@ import (
 	"fmt"
 	"io"
 	"os"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -47,7 +48,7 @@ func pseudo(t *testing.T, columns, rows uint16) (screen, tty *os.File) {
 	return screen, tty
 }
 
-// A bar is there on every terminal, also on one that does not report its size.
+// A bar is there on every terminal, also on one that does not report its size, and it is drawn in place.
 func TestProgressIsShownOnTerminalsOfAnySize(t *testing.T) {
 	for _, size := range [][2]uint16{{80, 24}, {120, 1}, {0, 0}, {80, 0}} {
 		screen, tty := pseudo(t, size[0], size[1])
@@ -56,7 +57,8 @@ func TestProgressIsShownOnTerminalsOfAnySize(t *testing.T) {
 		progress.Step(3, 9)
 		seen, buf := "", make([]byte, 4096)
 		watchdog := time.AfterFunc(time.Minute, func() { _ = tty.Close(); _ = screen.Close() }) // wakes the reader
-		for !strings.Contains(seen, "sync: round") || !strings.Contains(seen, "30 %") || !strings.Contains(seen, "[==") {
+		missing := func(part string) bool { return !strings.Contains(seen, part) }
+		for slices.ContainsFunc([]string{"sync: round", "30 %", "[==", "\x1b[J"}, missing) {
 			n, err := screen.Read(buf)
 			if seen += string(buf[:n]); err != nil {
 				t.Fatalf("on a terminal of %dx%d: %q, %v; wanted a bar", size[0], size[1], seen, err)

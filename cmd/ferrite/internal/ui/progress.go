@@ -19,7 +19,8 @@ import (
 func NewBars(w io.Writer, width int, every time.Duration) *mpb.Progress {
 	options := []mpb.ContainerOption{mpb.WithOutput(w), mpb.WithWidth(width), mpb.WithRefreshRate(every)}
 	if columns, rows, err := term.GetSize(descriptor(w)); err == nil && (columns == 0 || rows == 0) {
-		options = append(options, mpb.WithOutput(struct{ io.Writer }{w}), mpb.WithWidth(cmp.Or(columns, 80)), mpb.WithAutoRefresh()) // hides the terminal from mpb
+		sizeless := struct{ io.Writer }{w} // mpb cannot ask this one for its size
+		options = append(options, mpb.WithOutput(sizeless), mpb.WithWidth(cmp.Or(columns, 80)), mpb.WithAutoRefresh(), mpb.ForceTTY())
 	}
 	return mpb.New(options...)
 }
