@@ -12,7 +12,9 @@ import (
 var (
 	// plainWord matches a secret that its mask can give away, because a reader fills the gap in "the ******or".
 	plainWord = regexp.MustCompile(`^[A-Za-z]{1,15}$`)
-	inQuotes  = regexp.MustCompile(`"(?:[^"\\]|\\.)*"`)
+
+	// quoted matches what a sentence cites: a value in double or single quotes, or the password of an address.
+	quoted = regexp.MustCompile(`"(?:[^"\\]|\\.)*"|'[^'\s]+'|:[^:@/\s]+@`)
 )
 
 // HoldsWord reports whether a text contains a known secret that is a plain word.
@@ -21,17 +23,17 @@ func (r *Redactor) HoldsWord(text string) bool {
 }
 
 // OwnText is like Text, for a sentence that Ferrite has written. A secret that is a plain word stays where it is a part of the wording
-// or of a name. A value in quotes that contains it is masked whole.
+// or of a name. A quoted value that contains it is masked whole.
 // What others have said must be free of it, or have passed Answer.
 func (r *Redactor) OwnText(text string) string {
 	others := Redactor{forms: slices.DeleteFunc(slices.Clone(r.forms), func(f string) bool { return slices.Contains(r.plain, f) })}
 
-	return inQuotes.ReplaceAllStringFunc(others.Text(text), func(value string) string {
+	return quoted.ReplaceAllStringFunc(others.Text(text), func(value string) string {
 		isCommand := strings.HasPrefix(value, `"ferrite `)
 		if isCommand || !r.HoldsWord(value) {
 			return value
 		}
-		return `"` + Mask + `"`
+		return value[:1] + Mask + value[len(value)-1:]
 	})
 }
 
