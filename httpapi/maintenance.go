@@ -8,6 +8,7 @@ import (
 	"net/http"
 	"net/url"
 
+	"ferrite/internal/clusterversion"
 	"ferrite/inventory/selector"
 	"ferrite/inventory/wire"
 	"ferrite/node"
@@ -63,15 +64,36 @@ func clearMaintenance(r *request) error {
 
 // selectedReasons returns the reasons for maintenance by which a job or a client has selected a node; nil = it has not.
 func (r *request) selectedReasons(n *node.Node) (*node.Reasons, error) {
+	terms, err := r.selectedBy()
+	if err != nil {
+		return nil, err
+	}
+	only, err := reasonsIn(terms, n)
+	if err != nil {
+		return nil, err
+	}
+
+	othersStay := len(n.HoldsAfter(node.SetMaintenance{Only: only})) > 0
+	if !othersStay || r.s.cfg.Versions == nil {
+		return only, nil
+	}
+
+	ctx, cancel := r.waitContext()
+	defer cancel()
+	return only, r.s.cfg.Versions.Require(ctx, clusterversion.OneReason)
+}
+
+// selectedBy returns the field terms by which the request's node was found.
+func (r *request) selectedBy() (string, error) {
 	if r.job != nil {
-		return reasonsIn(r.job.fieldTerms, n)
+		return r.job.fieldTerms, nil
 	}
 
 	terms, err := url.PathUnescape(string(r.ctx.Request.Header.Peek(headerSelected)))
 	if err != nil {
-		return nil, invalid("Invalid %s: %s", headerSelected, err)
+		return "", invalid("Invalid %s: %s", headerSelected, err)
 	}
-	return reasonsIn(terms, n)
+	return terms, nil
 }
 
 func reasonsIn(fieldTerms string, n *node.Node) (*node.Reasons, error) {

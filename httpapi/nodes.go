@@ -174,7 +174,7 @@ func (r *request) update(n *node.Node, ops []wire.Op, reset bool) (*node.Node, e
 		return nil, err
 	}
 	m.ResetInterfaces = reset
-	if slices.Contains(m.Changed, "maintenance") {
+	if slices.Contains(m.Changed, "maintenance") && !m.Want.Maintenance {
 		m.Only, err = r.selectedReasons(n)
 		if err != nil {
 			return nil, err

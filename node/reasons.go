@@ -10,24 +10,16 @@ type Reasons struct {
 	Texts []string // in their stored form; none = the request ends nothing
 }
 
-// ReasonsWhere returns the parts of maintenance_reason that fit. If only the whole fits, that means all which it shows.
+// ReasonsWhere returns the parts of maintenance_reason that fit.
 func (n *Node) ReasonsWhere(fits func(reason string) bool) *Reasons {
-	var fitting, shown []string
+	fitting := &Reasons{}
 	holds := n.Holds()
 	for _, at := range shownHolds(holds) {
-		reason := holds[at].Reason
-		if fits(reason) {
-			fitting = append(fitting, storedReason(reason))
-		}
-		if reason != "" {
-			shown = append(shown, storedReason(reason))
+		if reason := holds[at].Reason; fits(reason) {
+			fitting.Texts = append(fitting.Texts, storedReason(reason))
 		}
 	}
-
-	if len(fitting) == 0 && fits(n.MaintenanceReason) {
-		return &Reasons{Texts: shown}
-	}
-	return &Reasons{Texts: fitting}
+	return fitting
 }
 
 // HoldsAfter returns the holds that outlast a request to end the maintenance.

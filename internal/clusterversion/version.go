@@ -39,8 +39,11 @@ type Feature struct {
 // GaveUpNotes stores which errors are the power sync's own. A member of 0.7.0 would not show a wait for firmware beside one.
 var GaveUpNotes = Feature{Name: "clearing the error of a power failure without a delay", Needs: V6}
 
+// OneReason ends a part of a maintenance. A member of 0.7.0 would end all of it.
+var OneReason = Feature{Name: "ending one of a node's reasons for maintenance", Needs: V6}
+
 // features are those that need more than the Floor.
-var features = []Feature{GaveUpNotes}
+var features = []Feature{GaveUpNotes, OneReason}
 
 // Has reports whether a cluster of this version may use a feature.
 func (v Version) Has(f Feature) bool { return v >= f.Needs }

@@ -28,7 +28,17 @@ func (s *Selector) Reasons(n *node.Node) *node.Reasons {
 		return nil
 	}
 
-	return n.ReasonsWhere(func(reason string) bool {
-		return slices.ContainsFunc(byReason.terms, func(t term) bool { return t.equals(redact.URLSecrets(reason)) })
-	})
+	fitsAll := func(reason string) bool {
+		misses := func(t term) bool { return !t.equals(redact.URLSecrets(reason)) }
+		return !slices.ContainsFunc(byReason.terms, misses)
+	}
+	spellsOut := func(t term) bool {
+		isWhole := func(p pattern) bool { return len(p) == 1 && p.matches(redact.URLSecrets(n.MaintenanceReason)) }
+		return slices.ContainsFunc(t.values, isWhole)
+	}
+
+	if slices.ContainsFunc(byReason.terms, spellsOut) { // its user has named each reason
+		return n.ReasonsWhere(func(reason string) bool { return reason != "" || n.MaintenanceReason == "" })
+	}
+	return n.ReasonsWhere(fitsAll)
 }

@@ -19,12 +19,14 @@ func TestOnlyTheSelectedReasonsEnd(t *testing.T) { // G3
 	n.AddHold(node.Hold{Kind: node.HoldStep, Reason: "a switch has failed"}) // maintenance_reason does not show it
 
 	for text, want := range map[string][]string{
-		`maintenance_reason="switch work"`:            {"DIMM swap", "a switch has failed"},
-		`maintenance_reason=*switch*`:                 {"DIMM swap", "a switch has failed"},
-		`maintenance_reason=DIMM*,switch*`:            {"a switch has failed"},
-		`maintenance_reason="DIMM swap; switch work"`: {"a switch has failed"},
-		`maintenance_reason=gone`:                     {"DIMM swap", "switch work", "a switch has failed"},
-		`maintenance_reason!=gone maintenance=true`:   nil,
+		`maintenance_reason="switch work"`:                 {"DIMM swap", "a switch has failed"},
+		`maintenance_reason=*switch*`:                      {"DIMM swap", "a switch has failed"},
+		`maintenance_reason=DIMM*,switch*`:                 {"a switch has failed"},
+		`maintenance_reason="DIMM swap; switch work"`:      {"a switch has failed"},
+		`maintenance_reason="* switch work"`:               {"DIMM swap", "switch work", "a switch has failed"},
+		`maintenance_reason=*sw* maintenance_reason=*work`: {"DIMM swap", "a switch has failed"},
+		`maintenance_reason=gone`:                          {"DIMM swap", "switch work", "a switch has failed"},
+		`maintenance_reason!=gone maintenance=true`:        nil,
 	} {
 		s, err := Parse(text)
 		require.NoError(t, err)
