@@ -24,8 +24,14 @@ type dots struct {
 	rows   []*Row
 }
 
-// contenders are charts of what was compared: one for each figure that a ratio is about.
+// contenders are charts of what was compared: one for each figure that a ratio is about. Where contenders took turns at full
+// speed, a paced sweep is left out: its rate is only the fleet divided by the interval, and its CPU includes the time between readings.
 func (r *Report) contenders() (out []dots) {
+	rows := r.Results
+	if hasRounds := r.find(keptEngine) != nil || r.find(redfishEngine) != nil; hasRounds {
+		rows = slices.DeleteFunc(slices.Clone(rows), (*Row).isPaced)
+	}
+
 	seen := map[string]bool{}
 	for _, ratio := range r.Ratios {
 		if seen[ratio.Figure] {
@@ -36,7 +42,7 @@ func (r *Report) contenders() (out []dots) {
 		if r.BMCs > 0 {
 			d.title += fmt.Sprintf(", %s BMCs", short(float64(r.BMCs)))
 		}
-		for _, x := range r.Results {
+		for _, x := range rows {
 			if s, ok := x.figure(ratio.Figure); ok && s.Min > 0 {
 				d.rows = append(d.rows, x)
 			}

@@ -16,7 +16,27 @@ import (
 	"strings"
 	"syscall"
 	"time"
+
+	"github.com/KimMachineGun/automemlimit/memlimit"
+
+	"ferrite/internal/openfiles"
 )
+
+// host is what a conductor could use here.
+type host struct {
+	cores       float64
+	memory      float64 // bytes; 0 = unknown
+	descriptors int
+}
+
+// thisHost obeys the limits of the process's cgroup.
+func thisHost() host {
+	memory, _ := memlimit.FromSystem() // 0 after an error
+	if limit, err := memlimit.FromCgroup(); err == nil {
+		memory = min(memory, limit)
+	}
+	return host{cores: float64(runtime.GOMAXPROCS(0)), memory: float64(memory), descriptors: openfiles.Limit()}
+}
 
 // machine says what the figures were measured on.
 func machine() string {

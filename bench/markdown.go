@@ -17,7 +17,11 @@ func (r *Report) Markdown() string {
 	if r.BMCs > 0 {
 		fmt.Fprintf(&b, ", %d BMCs", r.BMCs)
 	}
-	fmt.Fprintf(&b, ", %d rounds\n\n%s; %s; load %s as it began; %s. Made by `%s`.\n\n", r.Rounds, r.Machine, r.versions(), r.Load, r.Date, r.Command)
+	fmt.Fprintf(&b, ", %d rounds\n\n", r.Rounds)
+	for _, c := range r.Capacities {
+		fmt.Fprintln(&b, c.text(r.BMCs))
+	}
+	fmt.Fprintf(&b, "%s; %s; load %s as it began; %s. Made by `%s`.\n\n", r.Machine, r.versions(), r.Load, r.Date, r.Command)
 	for _, rows := range r.tables() {
 		table(&b, rows)
 	}
@@ -53,13 +57,14 @@ func (x *Row) figures() (out []string) {
 	return append(out, slices.Sorted(maps.Keys(x.Figures))...)
 }
 
-// tables puts rows that have a figure in common into one table.
+// tables puts rows that have a figure in common into one table. Paced sweeps have their own, because few of their figures are shared.
 func (r *Report) tables() (out [][]*Row) {
 next:
 	for _, x := range r.Results {
 		for i, rows := range out {
 			for _, y := range rows {
-				if slices.ContainsFunc(x.figures(), func(f string) bool { return slices.Contains(y.figures(), f) }) {
+				shares := slices.ContainsFunc(x.figures(), func(f string) bool { return slices.Contains(y.figures(), f) })
+				if shares && x.isPaced() == y.isPaced() {
 					out[i] = append(out[i], x)
 					continue next
 				}

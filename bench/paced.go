@@ -37,6 +37,7 @@ type pacedConductor struct {
 	before reply // what the BMCs had counted when the measurement began
 
 	earlierLogins int // during the filling
+	unread        int // BMCs, at the end
 }
 
 const pacedMethod = "A paced conductor has the default rate limits, health checks and embedded NATS server. Its machines count as checked " +
@@ -44,7 +45,7 @@ const pacedMethod = "A paced conductor has the default rate limits, health check
 	"If no garbage collection falls into that time, its share of one is added, which gc_us_per_node shows."
 
 func (c SyncConfig) pacedSetup() setup {
-	return setup{Kind: "sim", BMCs: c.BMCs, Redfish: c.Redfish, Sessions: slots, Paced: true, Interval: c.PacedInterval}
+	return setup{Kind: "sim", BMCs: c.BMCs, Redfish: c.Redfish, Sessions: slots, Paced: true, Interval: c.PacedInterval, RateFactor: c.RateFactor}
 }
 
 // besideName returns the name of the other release's row for one of ours.
@@ -144,6 +145,11 @@ func (p *pacedSweep) measure(ctx context.Context, r *Report, unpaced *Row) error
 		r.goal("CPU of a reading, paced : unpaced", ratioOf(ours, unpaced, figCPU), pacedGoal)
 	}
 	r.Notes = append(r.Notes, pacedMethod)
+	if p.cfg.RateFactor > 1 {
+		raised := p.cfg.pacedSetup().ipmiConfig()
+		r.Notes = append(r.Notes, fmt.Sprintf("In this run the rate limits are raised: ipmi.rate is %g, ipmi.subnet_rate %g and ipmi.handshake_rate %g.",
+			raised.Rate, raised.SubnetRate, raised.Handshakes))
+	}
 	return nil
 }
 
@@ -167,7 +173,21 @@ func (p *pacedSweep) run(ctx context.Context, r *Report) error {
 	ours := p.all[0].row
 	r.compareWithBare(ours, "CPU of a paced reading")
 	r.compare(ours, r.find(p.cfg.besideName(ours.Name)), figCPU)
+	if h := p.all[0]; !h.setup.Chassis { // those are limited by their controllers
+		r.Capacities = append(r.Capacities, h.capacity(p.cfg.Heft))
+	}
 	return nil
+}
+
+// capacity extrapolates what the conductor has measured.
+func (h *pacedConductor) capacity(heft Heft) Capacity {
+	costs := sweepCosts{reading: h.row.spread(figCPU).Median, node: float64(*h.row.RSS) / float64(h.setup.BMCs), real: heft.Real}
+	c := capacity(h.setup, costs, thisHost())
+	c.Of = h.row.Name
+
+	fresh := h.row.spread("age_max_s").Max <= h.setup.Interval.Seconds()
+	c.Kept = fresh && h.unread == 0 && h.row.spread("reads_failed").Max == 0
+	return c
 }
 
 // warmUp lasts two intervals. If a conductor has not read all its BMCs by then, it lasts up to four more, so that no login is measured.
@@ -276,8 +296,8 @@ func (p *pacedSweep) note(r *Report, h *pacedConductor) error {
 	}
 	slices.Sort(ages.Values)
 	h.row.set("age_max_s", percentile(ages.Values, 100))
-	if unread := h.setup.sound() - len(ages.Values); unread > 0 {
-		r.Notes = append(r.Notes, fmt.Sprintf("%s: %d BMCs were never read, so the figures include logins. The rate limits need a longer --paced-interval.", h.row.Name, unread))
+	if h.unread = h.setup.sound() - len(ages.Values); h.unread > 0 {
+		r.Notes = append(r.Notes, fmt.Sprintf("%s: %d BMCs were never read, so the figures include logins. The rate limits need a longer --paced-interval.", h.row.Name, h.unread))
 	}
 	if p.cfg.Redfish {
 		return h.noteTraffic()

@@ -14,7 +14,15 @@ import (
 )
 
 // pacedFigures names the values of span.figures.
-var pacedFigures = []string{figRate, figCPU, "cpu_percent", "gc_us_per_node", "reads_failed", "event_logs_per_s", "commits_per_s"}
+var pacedFigures = []string{figRate, figCPU, "cpu_percent", figCollection, "reads_failed", "event_logs_per_s", "commits_per_s"}
+
+const figCollection = "gc_us_per_node"
+
+// isPaced reports whether a row is that of a paced sweep, of any release.
+func (x *Row) isPaced() bool {
+	_, ok := x.figure(figCollection)
+	return ok
+}
 
 // span is the time in which a conductor's worker measures its paced sweep.
 type span struct {

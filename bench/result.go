@@ -160,6 +160,8 @@ type Report struct {
 	Goals    []Goal            `json:"goals,omitempty"`
 	Charts   []Chart           `json:"charts,omitempty"`
 	Notes    []string          `json:"notes,omitempty"`
+
+	Capacities []Capacity `json:"capacities,omitempty"` // one for each fleet of a paced sweep
 }
 
 // row adds a contender.

@@ -104,11 +104,22 @@ func newConductorWorker(ctx context.Context, s setup) (role, error) {
 	return w, nil
 }
 
-// pace removes the rate limits that protect real BMCs, unless the setup asks for them.
+// pace removes or raises the rate limits that protect real BMCs, as the setup asks.
 func pace(cfg *ipmi.Config, s setup) {
-	if !s.Paced {
-		cfg.Handshakes, cfg.Rate, cfg.SubnetRate = 0, 0, 0
+	factor := 0.0 // no limits
+	if s.Paced {
+		factor = float64(max(1, s.RateFactor))
 	}
+	cfg.Handshakes *= factor
+	cfg.Rate *= factor
+	cfg.SubnetRate *= factor
+}
+
+// ipmiConfig returns the defaults with the setup's rate limits.
+func (s setup) ipmiConfig() ipmi.Config {
+	cfg := ipmi.Defaults()
+	pace(&cfg, s)
+	return cfg
 }
 
 // await polls a condition.
@@ -243,9 +254,8 @@ func (w *engineWorker) start(s setup) (*bmc.Driver, error) {
 		w.end = c.Close
 		return c.Drivers()["redfish"], nil
 	}
-	cfg := ipmi.Defaults()
+	cfg := s.ipmiConfig()
 	cfg.Logger, cfg.Portable = quiet(), s.Portable
-	pace(&cfg, s)
 	if s.PerPoll {
 		cfg.SessionIdle = time.Nanosecond
 	}

@@ -28,6 +28,7 @@ type Costs struct {
 	Cores        float64
 	EventsPerSec float64 // that a publisher hands to NATS
 	Redfish      RedfishCosts
+	BMCs         int // of the power sync that was measured; 0 = unknown
 }
 
 // Demand is what a fleet asks for.
@@ -49,6 +50,9 @@ const (
 
 // keeps reports whether sessions live from one reading to the next.
 func (d Demand) keeps() bool { return d.Interval <= ipmi.Defaults().KeptFor() }
+
+// turn returns the seconds after which the sweep reads a node again, which is a little less than the interval.
+func turn(interval time.Duration) float64 { return interval.Seconds() * 15 / 16 }
 
 // exchanges counts a reading in a kept session and its keep-alives, which cost as much.
 func (d Demand) exchanges() float64 {
@@ -108,6 +112,9 @@ func Measured(dir string) (Costs, error) {
 	if sync == nil && commit == nil {
 		return c, fmt.Errorf("%s has no kept results of \"sync\" and \"commit\": make them with --out %s", dir, dir)
 	}
+	if sync != nil {
+		c.BMCs = sync.BMCs
+	}
 	var whole, together float64
 	take(sync, keptWhole, figCPU, &c.ReadingCPU, 8)
 	take(sync, eachWhole, figCPU, &c.EachCPU, 40)
@@ -157,11 +164,7 @@ func Ends(c Costs, d Demand, p Plan) []End {
 		logins, login, why = "logins", all/p.Shakes, fmt.Sprintf("one for each reading, since no session lives that long: %.0f of %.0f/s (ipmi.handshake_rate)", all, p.Shakes)
 	}
 	cpu := (readings*each + writes*c.CommitCPU/per) / 1e6 / c.Cores
-	rows := []struct {
-		name string
-		used float64
-		why  string
-	}{
+	uses := []use{
 		{"CPU of a conductor", cpu, fmt.Sprintf("%.0f readings/s and %.0f commits/s while one conductor is lost, on %.0f cores", readings, writes, c.Cores)},
 		{"memory of a conductor", (cell*c.CopyBytes + cell/owners*c.OwnedBytes) / p.Memory, fmt.Sprintf("each holds a copy of every node of the cell (%.1f KB) and its share of sessions and actors (%.1f KB each), of %.0f GB", c.CopyBytes/1e3, c.OwnedBytes/1e3, p.Memory/1e9)},
 		{"commits of the log", writes / c.Commits, fmt.Sprintf("%.0f of %.0f commits/s: one log a cell", writes, c.Commits)},
@@ -171,11 +174,23 @@ func Ends(c Costs, d Demand, p Plan) []End {
 		{"packets of a conductor", packets / 200_000, fmt.Sprintf("%.0f packets/s of about 200,000 that two cores move", packets)},
 		{"the log's disk", writes * d.WriteBytes / 200e6, fmt.Sprintf("%.1f MB/s of 200", writes*d.WriteBytes/1e6)},
 	}
+	return endsOf(uses, p.Cell, p.Load)
+}
+
+// use is the share of a resource that a fleet takes.
+type use struct {
+	name string
+	used float64
+	why  string
+}
+
+// endsOf computes at which size a fleet uses the share load of each resource, the smallest first.
+func endsOf(uses []use, nodes int, load float64) []End {
 	var out []End
-	for _, x := range rows {
+	for _, x := range uses {
 		at := math.MaxInt32
 		if x.used > 0 {
-			at = int(min(math.MaxInt32, cell*p.Load/x.used)) // all are in proportion to the cell's nodes
+			at = int(min(math.MaxInt32, float64(nodes)*load/x.used)) // all are in proportion to the nodes
 		}
 		out = append(out, End{x.name, x.used, at, x.why})
 	}
@@ -188,6 +203,9 @@ func Scale(c Costs, d Demand, p Plan) string {
 	var b strings.Builder
 	fmt.Fprintf(&b, "Costs from %s: a reading %.1f us of CPU (%.0f us with a session of its own, at intervals above %s), a login %.0f us, a commit %.0f us (all voters), %.0f commits/s; %.1f KB a node in each conductor of its cell and %.1f KB more in its owner.\n\n",
 		strings.Join(c.From, ", "), c.ReadingCPU, c.EachCPU, ipmi.Defaults().KeptFor(), c.ShakeCPU, c.CommitCPU, c.Commits, c.CopyBytes/1e3, c.OwnedBytes/1e3)
+	if c.BMCs > 0 && c.BMCs < enoughBMCs {
+		fmt.Fprintf(&b, "A power sync of %d BMCs is too small to tell: an idle conductor's memory is divided among them, which puts that limit too low. Save one with --bmcs %d.\n\n", c.BMCs, enoughBMCs)
+	}
 	if len(c.Missing) > 0 {
 		fmt.Fprintf(&b, "Assumed, not measured: %s.\n\n", strings.Join(c.Missing, "; "))
 	}

@@ -34,10 +34,9 @@ func redfishCosts(r *Report) RedfishCosts {
 
 // redfishEnds computes the limit of a conductor's CPU for each kind of Redfish fleet, while one conductor is lost.
 func redfishEnds(c Costs, d Demand, p Plan) []End {
-	const turn = 15.0 / 16 // of the interval, after which the sweep reads a node again
 	owners := max(1, float64(p.Conductors)-1)
 	nodes := float64(p.Cell) / owners
-	available := c.Cores * 1e6 * d.Interval.Seconds() * turn
+	available := c.Cores * 1e6 * turn(d.Interval)
 	allowed := available * p.Load
 
 	// The first keptAtMost nodes of a conductor may cost less than further ones.

@@ -179,12 +179,17 @@ func TestScaleReadsWhatWasKept(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if c.ReadingCPU != 9 || c.Detect != 1.1 || c.OwnedBytes != 6000 || c.CopyBytes != 5000 {
+	if c.BMCs != 50_000 || c.ReadingCPU != 9 || c.Detect != 1.1 || c.OwnedBytes != 6000 || c.CopyBytes != 5000 {
 		t.Errorf("%+v", c)
 	}
 	text := Scale(c, DefaultDemand(), DefaultPlan())
 	if !strings.Contains(text, "20 cells, 60 conductors") || !strings.Contains(text, "Assumed, not measured") {
 		t.Errorf("%s", text)
+	}
+
+	c.BMCs = 100
+	if small := Scale(c, DefaultDemand(), DefaultPlan()); strings.Contains(text, "too small") || !strings.Contains(small, "--bmcs 15000") {
+		t.Errorf("only a small run is too small:\n%s\n%s", text, small)
 	}
 
 	r = &Report{Bench: "weight", BMCs: 500, Date: "2026-01-02T00:00:00Z"}

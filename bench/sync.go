@@ -34,6 +34,7 @@ type SyncConfig struct {
 	Parts         []string      // some of SyncParts; not for Mixed
 	PacedInterval time.Duration // of the paced sweep
 	PacedFor      time.Duration // how long that is measured
+	RateFactor    int           // multiplies its IPMI rate limits; 0 = 1
 	Fleets        []string      // some of RedfishFleets, whose paced sweeps replace the parts
 	Beside        string        // the binary of another release; "" = none
 
@@ -48,7 +49,7 @@ func SyncParts() []string { return []string{partPaced, partRounds} }
 
 func (c SyncConfig) runs(part string) bool { return slices.Contains(c.Parts, part) }
 
-// Bench returns the name of the report. A run without the rounds is saved and compared apart from the others.
+// Bench returns the name of the report. A run without the rounds, or with raised rate limits, is saved and compared apart from the others.
 func (c SyncConfig) Bench() string { return c.Name(c.bareBench()) }
 
 func (c SyncConfig) bareBench() string {
@@ -65,6 +66,9 @@ func (c SyncConfig) bareBench() string {
 	}
 	if !c.runs(partRounds) {
 		name += "-" + partPaced
+	}
+	if c.RateFactor > 1 {
+		name += "-raised"
 	}
 	return name
 }

@@ -44,7 +44,7 @@ var yardsticks = []struct{ a, b, sentence string }{
 	{redfishWhole, plainName, "A reading takes %s times the CPU of the same exchange over plain TCP."},
 }
 
-// Summary says in a few sentences what a report of Sync means.
+// Summary says in a few sentences what a report of Sync means. It ends with the capacity.
 func (c SyncConfig) Summary(r *Report) string {
 	var b strings.Builder
 	for _, x := range r.Results {
@@ -72,6 +72,14 @@ func (c SyncConfig) Summary(r *Report) string {
 			}
 		}
 	}
+
+	for _, x := range r.Capacities {
+		fmt.Fprint(&b, "\n", x.text(r.BMCs))
+	}
+	onlyRounds := c.runs(partRounds) && !c.runs(partPaced)
+	if onlyRounds && len(c.Fleets) == 0 && !c.Mixed {
+		b.WriteString("\nThe capacity of this host is computed from the part \"paced\", which --only has left out.\n")
+	}
 	return b.String()
 }
 
@@ -86,8 +94,11 @@ func pacedSummary(x *Row) string {
 	text += fmt.Sprintf("  The oldest power state is %.1f s old.\n", median("age_max_s"))
 	_, sledsHang := x.figure("most_at_once")
 	failed := median("reads_failed") > 0 && !sledsHang
-	if failed || median("unread_after_2_intervals") > 0 {
-		text += "  Some readings failed or came late. Try fewer --bmcs, or a longer --paced-interval.\n"
+	if failed {
+		text += "  Some readings failed. Try fewer --bmcs, or a longer --paced-interval.\n"
+	}
+	if unread := median("unread_after_2_intervals"); unread > 0 {
+		text += fmt.Sprintf("  Two intervals after its start, %.0f BMCs still waited for their first reading.\n", unread)
 	}
 	return text
 }

@@ -60,6 +60,8 @@ type setup struct {
 	NoTickets bool          `json:"no_tickets,omitempty"` // they resume no TLS session
 	Chassis   bool          `json:"chassis,omitempty"`    // they are the systems of slow controllers
 	Binary    string        `json:"-"`                    // of another release, which runs the worker; "" = this one
+
+	RateFactor int `json:"rate_factor,omitempty"` // multiplies IPMI's rate limits, if Paced; 0 = 1
 }
 
 // request is one thing to do.

@@ -40,7 +40,8 @@ func newSync(env *cmdutil.Env) *cobra.Command {
 		Use: "sync", Short: "Power sync of a simulated fleet through a whole conductor", Args: cmdutil.NoArgs,
 		Long: `The part "paced" lets a conductor sweep a simulated fleet as in production: every --paced-interval, with the default rate limits
 and health checks. It warms up for two intervals, and all its CPU during --paced-for is divided by its readings. That is compared
-with a conductor that reads at full speed.
+with a conductor that reads at full speed. From it follows the capacity, with which the output ends: how many nodes one conductor
+on this host can read at that interval, and which limit comes first. To check it, run that many --bmcs.
 
 The part "rounds" reads the fleet at full speed (--pacing off): through a whole conductor and through the IPMI engine
 alone, with kept sessions and with a session for each reading. These take turns with a raw UDP echo (same crypto and
@@ -121,6 +122,7 @@ conductors with bare nodes take part too. The simulator, the echo server and eac
 	c.Flags().StringSliceVar(&cfg.Parts, "only", bench.SyncParts(), "the parts to run; --protocol mixed has none")
 	c.Flags().DurationVar(&cfg.PacedInterval, "paced-interval", 45*time.Second, "sync_power_state_interval of the paced sweep")
 	c.Flags().DurationVar(&cfg.PacedFor, "paced-for", 90*time.Second, "how long the paced sweep is measured")
+	c.Flags().IntVar(&cfg.RateFactor, "rate-factor", 1, "multiplies ipmi.rate, ipmi.subnet_rate and ipmi.handshake_rate in the paced sweep")
 	c.Flags().StringSliceVar(&cfg.Fleets, "fleets", nil, "Redfish fleets to sweep: "+strings.Join(bench.RedfishFleets(), ", "))
 	c.Flags().StringVar(&cfg.Beside, "beside", "", "binary of another release, which is measured too")
 	return c
@@ -139,14 +141,17 @@ func announce(c *cobra.Command, cfg bench.SyncConfig) {
 	fmt.Fprintf(c.ErrOrStderr(), "This takes %s.\n", text)
 }
 
-// checkComparisons checks --fleets and --beside.
+// checkComparisons checks --fleets, --beside and --rate-factor.
 func checkComparisons(cfg bench.SyncConfig) error {
 	for _, name := range cfg.Fleets {
 		if err := cmdutil.OneOf("fleets", name, bench.RedfishFleets()...); err != nil {
 			return err
 		}
 	}
+	pacesIPMI := !cfg.Redfish && !cfg.Mixed && slices.Contains(cfg.Parts, "paced")
 	switch {
+	case cfg.RateFactor > 1 && (!pacesIPMI || cfg.Beside != ""):
+		return cmdutil.Usagef("--rate-factor is for the paced sweep of --protocol ipmi, without --beside")
 	case len(cfg.Fleets) > 0 && (!cfg.Redfish || len(cfg.Dead) > 0):
 		return cmdutil.Usagef("--fleets is for --protocol redfish without --dead")
 	case cfg.Beside != "" && slices.Contains(cfg.Fleets, "chassis"):

@@ -173,6 +173,7 @@ func TestBenchTellsWrongFlagsFirst(t *testing.T) {
 		"weight -o csv":                         `--output is "csv"`,
 		"api --drive-kb 20":                     "add --real",
 		"sync --protocol mixed --real":          "not for mixed",
+		"sync --rate-factor 2 --only rounds":    "--rate-factor is for the paced sweep",
 		"scale --cell 0":                        "--cell is 0",
 		"scale --nodes -5":                      "--nodes is -5",
 		"scale --wave -1":                       "--wave is -1",

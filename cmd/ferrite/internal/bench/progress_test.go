@@ -69,7 +69,7 @@ func TestProgressIsShownOnTerminalsOfAnySize(t *testing.T) {
 	}
 }
 
-func TestOnlyATableOnATerminalEndsWithTheSummary(t *testing.T) {
+func TestOnlyATableEndsWithTheSummary(t *testing.T) {
 	const summary = "in short"
 	run := func(to io.Writer, output string) {
 		c := &cobra.Command{}
@@ -84,7 +84,7 @@ func TestOnlyATableOnATerminalEndsWithTheSummary(t *testing.T) {
 
 	var piped strings.Builder
 	run(&piped, "table")
-	require.NotContains(t, piped.String(), summary)
+	require.True(t, strings.HasSuffix(piped.String(), summary), piped.String())
 
 	for output, want := range map[string]bool{"table": true, "json": false} {
 		screen, tty := pseudo(t, 80, 24)

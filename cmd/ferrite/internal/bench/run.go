@@ -36,7 +36,7 @@ type benchFlags struct {
 	driveKB      *int   // nil = the bench has no config drives
 	output       string
 
-	summary func(*bench.Report) string // what a terminal shows last; nil = nothing
+	summary func(*bench.Report) string // what follows the tables; nil = nothing
 }
 
 func (f *benchFlags) add(c *cobra.Command) {
@@ -163,7 +163,7 @@ func (f *benchFlags) run(c *cobra.Command, what string, bmcs int, work func(ctx 
 	}
 	fmt.Fprint(c.OutOrStdout(), r.Markdown())
 	err = f.keep(c, c.OutOrStdout(), r)
-	if f.summary != nil && ui.IsTerminal(c.OutOrStdout()) {
+	if f.summary != nil {
 		fmt.Fprint(c.OutOrStdout(), f.summary(r))
 	}
 	return err
