@@ -11,8 +11,9 @@ import (
 	"sync"
 	"testing"
 
-	"ferrite/bmc"
 	"github.com/stretchr/testify/require"
+
+	"ferrite/bmc"
 
 	"ferrite/internal/bubble"
 	"ferrite/node"

@@ -145,7 +145,9 @@ func playAndJudge(t *testing.T, force bool, cases []powerCase) []*powerRun {
 	for _, text := range failures[:min(len(failures), 10)] {
 		t.Error(text)
 	}
-	require.Zero(t, len(failures), "failures among %d cases", len(runs))
+	if len(failures) > 0 {
+		t.Fatalf("%d of %d cases have failed", len(failures), len(runs))
+	}
 	return runs
 }
 

@@ -41,7 +41,7 @@ func TestAnErrorDoesNotRepeatALongInput(t *testing.T) {
 			got := w.do("PUT", "/v1/nodes/"+sampleNode+"/states/power", body, "Accept: "+accept)
 			assert.Equal(t, 400, got.StatusCode)
 			assert.Less(t, len(got.text), 16<<10)
-			assert.True(t, strings.Contains(got.text, end), "the end of the sentence stays")
+			assert.Contains(t, got.text, end, "the end of the sentence stays")
 		}
 	}
 }

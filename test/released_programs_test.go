@@ -56,7 +56,8 @@ func TestReleasedReceiptsAnswerARepeat(t *testing.T) { // L1, R6
 		require.NoError(t, err)
 		require.NoError(t, r.Body.Close())
 		location := strings.TrimPrefix(r.Header.Get("Location"), s.api)
-		assert.Equal(t, answer[:3], []any{float64(r.StatusCode), r.Header.Get("Ferrite-Idempotency"), location}, key)
+		got := []any{float64(r.StatusCode), r.Header.Get("Ferrite-Idempotency"), location}
+		assert.Equal(t, answer[:3], got, key)
 	}
 }
 

@@ -73,7 +73,9 @@ func TestAChildFollowsThePowerOfItsParent(t *testing.T) { // P8, P11
 	switched := func(ago time.Duration) map[string]any {
 		return map[string]any{node.SwitchedAtKey: now.Add(-ago).Format(node.SwitchedAtLayout)}
 	}
-	late := func(state node.PowerState) *node.Overdue { return &node.Overdue{State: state, Till: now.Add(time.Minute)} }
+	late := func(state node.PowerState) *node.Overdue {
+		return &node.Overdue{State: state, Till: now.Add(time.Minute)}
+	}
 
 	for name, c := range map[string]struct {
 		parent node.Node

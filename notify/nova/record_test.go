@@ -145,7 +145,9 @@ func TestWhatNovaIsTold(t *testing.T) {
 		{
 			"a reboot leaves the machine off", func(n *node.Node) { n.PowerState = node.PowerOn }, believe,
 			[]node.Msg{
-				node.SetPower{Target: node.Rebooting}, done(node.PowerOff), node.Done{Err: "refused", State: node.PowerOff},
+				node.SetPower{Target: node.Rebooting},
+				done(node.PowerOff),
+				node.Done{Err: "refused", State: node.PowerOff},
 				node.SyncSample{State: node.PowerOff},
 			},
 			"node.power_set.start, node.power_set.error, POWER_OFF, node.power_state_corrected.success",
