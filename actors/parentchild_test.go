@@ -14,7 +14,6 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"ferrite/bmc"
-
 	"ferrite/internal/bubble"
 	"ferrite/node"
 )
