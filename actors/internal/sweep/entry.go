@@ -86,7 +86,8 @@ func (o *observed) awaitedSince() (since time.Time, waits bool) {
 const (
 	stateBits   = 0xff   // an index into powerStates
 	cleanBit    = 1 << 8 // the rules would commit nothing for a reading that matches the record (P1)
-	expiryShift = 9      // the other bits are the Unix second from which they would; 0 = never
+	owedBit     = 1 << 9 // a failed request may have left the machine off, although its record says on (P11)
+	expiryShift = 10     // the other bits are the Unix second at which cleanBit ends; 0 = never
 )
 
 var (
@@ -169,6 +170,9 @@ func (e *entry) expect(n *node.Node, mode uint32, policy *node.Policy) {
 	power, refused := powerCode(n.PowerState), int64(0)
 	if n.Refused != nil {
 		refused = n.Refused.At.UnixNano()
+	}
+	if n.Overdue != nil && n.Overdue.State == node.PowerOn && n.PowerState == node.PowerOn {
+		power |= owedBit
 	}
 
 	if mode == modeSync && !e.net.host.Load().addressChanged() {

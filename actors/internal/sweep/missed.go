@@ -13,14 +13,6 @@ func (e *entry) failsOnlyHere() bool {
 	return nodes != nil && (*nodes)[e.uuid]
 }
 
-// keepTurns stops the backoff of a node that fails only here. Its failures count late, and would otherwise be too rare
-// by then to use up its retries.
-func (e *entry) keepTurns() {
-	if e.failsOnlyHere() && e.pace.missed.Load() >= steadyMisses {
-		e.pace.missed.Store(steadyMisses - 1)
-	}
-}
-
 // describe returns the text of a failed reading for the node's record.
 func (e *entry) describe(err error) string {
 	if !e.failsOnlyHere() {

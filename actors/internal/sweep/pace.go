@@ -92,6 +92,15 @@ func (e *entry) paceAfterFailure(mode uint32, skipped bool) {
 	}
 }
 
+// keepTurns stops the backoff of a node that fails only here, or whose machine waits for a start. Its failures count
+// late, and would otherwise be too rare by then to use up its retries, or to notice its BMC's return.
+func (e *entry) keepTurns() {
+	countsLate := e.failsOnlyHere() || e.want.power.Load()&owedBit != 0
+	if countsLate && e.pace.missed.Load() >= steadyMisses {
+		e.pace.missed.Store(steadyMisses - 1)
+	}
+}
+
 // reschedulePending finds new times for the pending entries. mu is held.
 func (s *Sweep) reschedulePending() {
 	s.pending.mu.Lock()

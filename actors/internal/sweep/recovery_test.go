@@ -165,3 +165,14 @@ func TestTheUsualRecoveryIsTheDefault(t *testing.T) {
 	}
 	assert.Equal(t, usualRecovery, config.Defaults(settings{}).Every)
 }
+
+func TestABMCThatOwesAStartIsReadInEveryTurn(t *testing.T) { // P11
+	b := sweepOnTable(t, 1, func(_ int, n *node.Node) {
+		n.ProvisionState, n.PowerState = node.Active, node.PowerOn
+		n.Overdue = &node.Overdue{State: node.PowerOn}
+	})
+
+	b.bmcs[0].dead = true
+	b.pass(20 * testInterval)
+	assert.GreaterOrEqual(t, len(b.bmcs[0].asked), 20)
+}
