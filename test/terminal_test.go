@@ -9,6 +9,7 @@ import (
 	"os"
 	"path/filepath"
 	"regexp"
+	"slices"
 	"strings"
 	"testing"
 
@@ -117,7 +118,11 @@ func TestProgress(t *testing.T) {
 					t.Errorf("%s ferrite %s: bar %q: %t, wanted %t:\n%q", env, c.args, bar, !want.bars, want.bars, got)
 				}
 			}
-			if colour.MatchString(got) != (want.colours && c.colours) || strings.Contains(got, drawn) != want.bars {
+
+			moves := strings.Contains(colour.ReplaceAllString(got, ""), drawn)
+			redrawn := slices.ContainsFunc(c.bars, func(bar string) bool { return strings.Count(got, bar) > 1 })
+			wrongMoves := moves && !want.bars || redrawn && !moves // quick work draws its bar only once
+			if colour.MatchString(got) != (want.colours && c.colours) || wrongMoves {
 				t.Errorf("%s ferrite %s: colours or moves that were not wanted, or none:\n%q", env, c.args, got)
 			}
 			if !strings.Contains(got, c.say) {
