@@ -296,7 +296,8 @@ func (p *pacedSweep) note(r *Report, h *pacedConductor) error {
 	}
 	slices.Sort(ages.Values)
 	h.row.set("age_max_s", percentile(ages.Values, 100))
-	if h.unread = h.setup.sound() - len(ages.Values); h.unread > 0 {
+	h.unread = h.setup.sound() - len(ages.Values)
+	if h.unread > 0 {
 		r.Notes = append(r.Notes, fmt.Sprintf("%s: %d BMCs were never read, so the figures include logins. The rate limits need a longer --paced-interval.", h.row.Name, h.unread))
 	}
 	if p.cfg.Redfish {
