@@ -32,7 +32,7 @@ type Config struct {
 	Owned   func() int                       // counts this conductor's nodes in power sync
 	Needed  func() bool                      // some node's drivers are only here
 	Name    func(uuid string) string         // of a node
-	Missed  func(nodes map[string]bool)      // is told each second which nodes fail only here
+	Missed  func(nodes map[string]bool)      // is called each second with the nodes that fail only here
 	Logger  *slog.Logger
 }
 
