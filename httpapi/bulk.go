@@ -152,7 +152,7 @@ func (r *request) created(job *inventory.Job) bool {
 	if job.Project != r.who.Project {
 		return false
 	}
-	if caller, _ := callerOf(job); caller.UserID != "" {
+	if caller := callerOf(job); caller.UserID != "" {
 		return caller.UserID == r.userID
 	}
 	return job.User == r.user

@@ -5,7 +5,6 @@ package httpapi
 
 import (
 	"context"
-	"encoding/json"
 	"errors"
 	"net/http"
 	"runtime/debug"
@@ -16,6 +15,7 @@ import (
 	"ferrite/httpapi/internal/auth"
 	"ferrite/httpapi/internal/ops"
 	"ferrite/httpapi/policy"
+	"ferrite/internal/jsonvalue"
 	"ferrite/inventory"
 	"ferrite/inventory/wire"
 	"ferrite/node"
@@ -116,22 +116,25 @@ func (r *request) asCreator() jobCaller {
 	return jobCaller{Principal: who, UserID: r.userID, Via: r.via}
 }
 
-func callerOf(job *inventory.Job) (c jobCaller, ok bool) {
-	ok = json.Unmarshal([]byte(job.Caller), &c) == nil
-	return c, ok
+// callerOf returns a caller without any role if the job has none that can be read.
+func callerOf(job *inventory.Job) (c jobCaller) {
+	if jsonvalue.Decode([]byte(job.Caller), &c) != nil {
+		return jobCaller{}
+	}
+	return c
 }
 
 // creatorOf returns the principal that a job acts as. Its user, person or API token is looked up again, so that a lost role or a
 // revocation stops the job. A token of Keystone is not stored, so its roles stay as they were.
-func (s *Server) creatorOf(job *inventory.Job) (who policy.Principal) {
-	switch caller, ok := callerOf(job); {
+func (s *Server) creatorOf(job *inventory.Job, caller jobCaller) (who policy.Principal) {
+	switch {
 	case !caller.Via.IsZero():
 		who, _ = s.auth.Present(caller.Via)
 	case s.auth.Lookup != nil:
 		who, _ = s.auth.Lookup(job.User)
-	case ok && caller.UnderFiles != nil:
+	case caller.UnderFiles != nil:
 		return s.policy.Load().Bind(caller.UnderFiles.Principal, caller.UnderFiles.Facts)
-	case ok:
+	default:
 		who = caller.Principal
 	}
 	return s.policy.Load().Bind(who, nil)
@@ -142,11 +145,11 @@ func (s *Server) creatorOf(job *inventory.Job) (who policy.Principal) {
 // The status 304 says that the node has what the job wants, and has got no request.
 func (s *Server) SendJobRequest(ctx context.Context, job *inventory.Job, body string, target inventory.JobTarget, ticket node.Ticket) (status int, refusal *node.Error) {
 	nodeUUID := target.UUID
-	caller, _ := callerOf(job)
+	caller := callerOf(job)
 	lackedRules := s.auth.LacksRules(caller.Via) // the file may be corrected while the rights are looked up
 	r := &request{
 		s: s, params: []string{nodeUUID}, version: wire.Version{Minor: wire.MaxMinor},
-		id: job.RequestID, global: job.RequestID, user: job.User, userID: caller.UserID, via: caller.Via, who: s.creatorOf(job),
+		id: job.RequestID, global: job.RequestID, user: job.User, userID: caller.UserID, via: caller.Via, who: s.creatorOf(job, caller),
 		job: &jobCall{ctx: ctx, ticket: ticket, dryRun: job.Spec.DryRun, returnsFree: job.Spec.ReturnsFreeNodes()},
 	}
 	r.job.fieldTerms = job.Spec.FieldTerms()

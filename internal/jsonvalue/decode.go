@@ -63,6 +63,9 @@ func (r *reader) value(s *shape, p unsafe.Pointer) (ok bool) {
 	case unsigned:
 		n, err := strconv.ParseUint(string(r.number()), 10, 64)
 		*(*uint64)(p), ok = n, err == nil
+	case textArray:
+		text, isText := r.text()
+		ok = isText && reflect.NewAt(s.typ, p).Interface().(textCoder).UnmarshalText([]byte(text)) == nil
 	case untyped:
 		*(*any)(p), ok = r.untyped()
 	case object:

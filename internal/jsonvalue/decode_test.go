@@ -4,6 +4,7 @@
 package jsonvalue
 
 import (
+	"encoding/hex"
 	"encoding/json"
 	"math"
 	"net/netip"
@@ -32,6 +33,29 @@ type embedding struct {
 	Count int `json:",string"`
 }
 
+// code is written as a text, and its second byte does not count for omitzero.
+type code [2]byte
+
+func (c code) IsZero() bool                 { return c[0] == 0 }
+func (c code) MarshalText() ([]byte, error) { return hex.AppendEncode(nil, c[:]), nil }
+
+func (c *code) UnmarshalText(text []byte) error {
+	raw, err := hex.DecodeString(string(text))
+	copy(c[:], raw)
+	return err
+}
+
+// Coded lends its fields.
+type Coded struct {
+	Code     code
+	Optional code `json:",omitzero"`
+}
+
+type shadowing struct {
+	Coded
+	Code string
+}
+
 // sample has a field of every kind, and of the types that are left to the library.
 type sample struct {
 	Text, Tex string
@@ -53,6 +77,8 @@ type sample struct {
 	Share     float64 `json:",omitempty"`
 	Address   netip.Addr
 	Embedding embedding
+	Coded
+	Shadowing shadowing
 	Skipped   string `json:"-"`
 }
 
@@ -97,6 +123,7 @@ func samples() *rapid.Generator[*sample] {
 			Raw: json.RawMessage(`{"a":["\"",-1.5e3,null]}`), Bytes: orZero(rapid.SliceOfN(rapid.Byte(), 0, 3)).Draw(t, ""), Small: rapid.Uint8().Draw(t, ""),
 			Share: rapid.Float64().Draw(t, ""), Address: orZero(rapid.Just(netip.IPv6Loopback())).Draw(t, ""),
 			Embedding: embedding{parts.Draw(t, ""), 7}, Skipped: "x",
+			Coded: rapid.Make[Coded]().Draw(t, ""), Shadowing: shadowing{Coded{code{1}, code{2}}, "outer"},
 		}
 	})
 }
@@ -154,6 +181,9 @@ var oddTexts = map[string]bool{
 	`{"Part":{"Name":"a"},"Part":{"Args":{}}}`:            false,
 	`{"text":"other case"}`:                               false,
 	`{"\u0054ext":"escaped name"}`:                        false,
+	`{"Code":"0102","Optional":null}`:                     true,
+	`{"Code":"xy"}`:                                       false,
+	`{"Code":[1,2]}`:                                      false,
 	`{"Count":1.0}`:                                       false,
 	`{"Count":01}`:                                        false,
 	`{"large":-1}`:                                        false,

@@ -82,6 +82,8 @@ func (w *writer) value(s *shape, p unsafe.Pointer, depth int) {
 		w.b = strconv.AppendUint(w.b, *(*uint64)(p), 10)
 	case instant:
 		w.instant((*time.Time)(p))
+	case textArray:
+		w.coded(reflect.NewAt(s.typ, p).Interface().(textCoder))
 	case untyped:
 		w.untyped(*(*any)(p), depth+1)
 	case object:
@@ -108,6 +110,14 @@ func (w *writer) instant(t *time.Time) {
 		w.b = append(b, '"')
 	} else {
 		w.byLibrary(t)
+	}
+}
+
+func (w *writer) coded(v textCoder) {
+	if text, err := v.MarshalText(); err == nil {
+		w.text(string(text))
+	} else {
+		w.byLibrary(v)
 	}
 }
 
@@ -142,6 +152,9 @@ func (w *writer) structure(s *shape, p unsafe.Pointer, depth int) {
 }
 
 func (f *field) isZero(p unsafe.Pointer) bool {
+	if f.asksZeroer {
+		return reflect.NewAt(f.typ, p).Interface().(zeroer).IsZero()
+	}
 	switch f.kind {
 	case text:
 		return *(*string)(p) == ""
@@ -151,7 +164,7 @@ func (f *field) isZero(p unsafe.Pointer) bool {
 		return *(*uint64)(p) == 0
 	case instant:
 		return (*time.Time)(p).IsZero()
-	case object, textMap, pointer:
+	case object, textMap, pointer, list:
 		return *(*unsafe.Pointer)(p) == nil
 	default:
 		return reflect.NewAt(f.typ, p).Elem().IsZero()

@@ -23,6 +23,7 @@ const (
 	signed   // 64 bits
 	unsigned // 64 bits
 	instant
+	textArray // an array that writes and reads itself as a text, such as a GUID
 	rawMessage
 	untyped // any
 	object  // map[string]any
@@ -46,6 +47,7 @@ type field struct {
 	offset              uintptr
 	kind                kind // that of shape, which a scan of the fields then need not load
 	omitZero, omitEmpty bool
+	asksZeroer          bool // its own method decides what omitZero leaves out
 	*shape
 }
 
@@ -73,6 +75,10 @@ func describe(t reflect.Type, within []reflect.Type) *shape {
 	s := &shape{typ: t, size: t.Size()}
 	if k, ok := exactKinds[t]; ok {
 		s.kind = k
+		return s
+	}
+	if t.Kind() == reflect.Array && hasOnlyTextRules(t) {
+		s.kind = textArray
 		return s
 	}
 	if slices.Contains(within, t) || hasOwnRules(t) {
@@ -110,15 +116,36 @@ func hasOwnRules(t reflect.Type) bool {
 	}, reflect.PointerTo(t).Implements)
 }
 
+type textCoder interface {
+	encoding.TextMarshaler
+	encoding.TextUnmarshaler
+}
+
+func hasOnlyTextRules(t reflect.Type) bool {
+	has := reflect.PointerTo(t).Implements
+	return has(reflect.TypeFor[textCoder]()) && !has(reflect.TypeFor[json.Marshaler]()) && !has(reflect.TypeFor[json.Unmarshaler]())
+}
+
 const maxFields = 128
 
 var simpleTag = regexp.MustCompile(`^(\w*)(?:,(omitzero|omitempty))?$`)
 
-// fieldsOf describes a struct; ok is false if it needs the library's rules for embedding, equal names or other options.
+// fieldsOf describes a struct; ok is false if it needs the library's rules for embedded pointers, equal names or other options.
 func fieldsOf(t reflect.Type, within []reflect.Type) (fields []field, ok bool) {
 	for f := range t.Fields() {
 		tag := f.Tag.Get("json")
 		if tag == "-" || !f.IsExported() && !f.Anonymous {
+			continue
+		}
+		if f.Anonymous && f.IsExported() && tag == "" {
+			embedded := describe(f.Type, within)
+			if embedded.kind != structure {
+				return nil, false
+			}
+			for _, x := range embedded.fields {
+				x.offset += f.Offset
+				fields = append(fields, x)
+			}
 			continue
 		}
 		parts := simpleTag.FindStringSubmatch(tag)
@@ -131,10 +158,16 @@ func fieldsOf(t reflect.Type, within []reflect.Type) (fields []field, ok bool) {
 		x := field{label: `"` + parts[1] + `":`, offset: f.Offset, omitZero: parts[2] == "omitzero", omitEmpty: parts[2] == "omitempty", shape: describe(f.Type, within)}
 		x.kind = x.shape.kind
 		zeroByMethod := x.kind != instant && (f.Type.Implements(reflect.TypeFor[zeroer]()) || reflect.PointerTo(f.Type).Implements(reflect.TypeFor[zeroer]()))
-		if x.omitZero && zeroByMethod || slices.ContainsFunc(fields, func(other field) bool { return other.label == x.label }) {
+		x.asksZeroer = x.omitZero && zeroByMethod
+		if mayBeNil := f.Type.Kind() == reflect.Pointer || f.Type.Kind() == reflect.Interface; x.asksZeroer && mayBeNil {
 			return nil, false
 		}
 		fields = append(fields, x)
 	}
-	return fields, len(fields) <= maxFields
+
+	labels := map[string]bool{}
+	for _, f := range fields {
+		labels[f.label] = true
+	}
+	return fields, len(fields) <= maxFields && len(labels) == len(fields)
 }

@@ -49,7 +49,7 @@ func Shape(body []byte) (depth, values int) {
 // Decode reads one JSON value. Numbers are float64, or json.Number where that would lose digits.
 func Decode(body []byte) (any, error) {
 	var v any
-	if jsonvalue.Unmarshal(body, &v) == nil {
+	if jsonvalue.Decode(body, &v) == nil {
 		return settle(v)
 	}
 	v = nil

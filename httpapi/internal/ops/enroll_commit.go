@@ -14,6 +14,7 @@ import (
 	"ferrite/fleet/enroll/intake"
 	"ferrite/httpapi/internal/auth"
 	"ferrite/httpapi/internal/quota"
+	"ferrite/internal/jsonvalue"
 	"ferrite/inventory"
 	"ferrite/inventory/wire"
 	"ferrite/node"
@@ -274,7 +275,7 @@ func withBody(w intake.Add, use func(intake.Collection, map[string]any) error) e
 
 // asReceived gives the values of an object the types that they have in a request.
 func asReceived(object map[string]any) (map[string]any, error) {
-	encoded, err := json.Marshal(object)
+	encoded, err := jsonvalue.Append(nil, object)
 	if err != nil {
 		return nil, err
 	}
