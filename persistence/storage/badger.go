@@ -54,7 +54,7 @@ func OpenQuickly(dir string, log *slog.Logger) (*Badger, error) {
 	return openChecked(dir, log, quickValues)
 }
 
-// openChecked has settings for little memory: 4 MB tables in memory, values from 1 KB on in 32 MB value logs. A transaction may then hold
+// openChecked has settings for little memory: 4 MB tables in memory, all but the smallest values in 32 MB value logs. A transaction may then hold
 // 15 % of 4 MB; FullTx and the limits of an entry stay within it. For budget see stateFiles.
 func openChecked(dir string, log *slog.Logger, budget int64) (*Badger, error) {
 	o := badger.DefaultOptions(dir)
@@ -214,10 +214,10 @@ type badgerTx struct {
 	bytes int // of keys and values
 }
 
-// Values of inline bytes and more lie in the value log. badger bounds a transaction by bytes and by keys; keyCost makes
-// one figure of both.
+// Values of inline bytes and more lie in the value log, where badger's compactions do not copy them again and again.
+// badger bounds a transaction by bytes and by keys; keyCost makes one figure of both.
 const (
-	inline  = 1 << 10
+	inline  = 256
 	KeyCost = 96
 )
 

@@ -39,7 +39,7 @@ func (s *stepped) step(t *testing.T, n int) {
 		tx := s.b.Begin()
 		key := fmt.Sprintf("key %03d", s.done%40)
 		err := errors.Join(
-			tx.Set([]byte("small "+key), []byte(fmt.Sprintf("%d %s", s.done, strings.Repeat("s", 300)))),
+			tx.Set([]byte("small "+key), []byte(fmt.Sprintf("%d %s", s.done, strings.Repeat("s", inline-16)))),
 			tx.Set([]byte("large "+key), []byte(fmt.Sprintf("%d %s", s.done, strings.Repeat("L", 1500)))),
 			tx.Set(stepKey, binary.BigEndian.AppendUint64(nil, uint64(s.done))),
 			tx.Commit())

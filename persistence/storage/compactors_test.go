@@ -72,8 +72,8 @@ func TestCompactorsPauseWhileIdleAndResumeForWrites(t *testing.T) {
 		time.Sleep(2 * pauseAfter)
 		require.Zero(t, running())
 
-		batch, value := b.Batch(), bytes.Repeat([]byte("x"), inline-100)
-		for i := range 30_000 { // more than the five tables at which level 0 is compacted
+		batch, value := b.Batch(), bytes.Repeat([]byte("x"), inline-1)
+		for i := range 90_000 { // more than the five tables at which level 0 is compacted
 			require.NoError(t, batch.Set(fmt.Append(nil, i%5000), value))
 		}
 		require.NoError(t, batch.Flush())

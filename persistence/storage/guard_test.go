@@ -34,7 +34,7 @@ func (d *tabled) write(t *testing.T, from, to int, rng *rand.Rand) {
 	t.Helper()
 	batch := d.Batch()
 	for i := from; i < to; i++ {
-		value := make([]byte, 900)
+		value := make([]byte, inline-1)
 		for j := range value {
 			value[j] = byte(rng.Uint32())
 		}
@@ -139,7 +139,7 @@ func TestACompactionDropsNothingOfADamagedTable(t *testing.T) {
 	d := newTabled(t, 4, 500) // the fifth table begins a compaction
 	file := harm.Files(t, d.dir, ".sst")[3]
 	harm.Decay(t, file, 100_000)
-	d.write(t, 500, 6000, rand.New(rand.NewPCG(5, 6)))
+	d.write(t, 500, 16_000, rand.New(rand.NewPCG(5, 6)))
 	require.True(t, testwait.Poll(testwait.Timeout, func() bool { return len(d.found) > 0 }), "no compaction has met the damage")
 	requireDamaged(t, file, <-d.found)
 	harm.Decay(t, file, 100_000)

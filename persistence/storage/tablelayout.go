@@ -7,6 +7,7 @@ import (
 	"encoding/binary"
 	"errors"
 	"fmt"
+	"sync"
 
 	"github.com/dgraph-io/badger/v4/fb"
 	"github.com/dgraph-io/badger/v4/pb"
@@ -79,15 +80,23 @@ func readIndex(data []byte) ([]span, error) {
 	return blocks, nil
 }
 
+// usualBlock is room for a decompressed block; badger fills them to about half of it.
+type usualBlock [8 << 10]byte
+
+var blockBuffers = sync.Pool{New: func() any { return new(usualBlock) }}
+
 // verifyBlock checks a block of a table.
 func verifyBlock(data []byte, at span) error {
+	buffer := blockBuffers.Get().(*usualBlock)
+	defer blockBuffers.Put(buffer)
+
 	block := at.in(data)
 	size, err := snappy.DecodedLen(block)
 	if err == nil && size > largestBlock {
 		err = snappy.ErrCorrupt
 	}
 	if err == nil {
-		block, err = snappy.Decode(nil, block)
+		block, err = snappy.Decode(buffer[:], block)
 	}
 	var sum []byte
 	if err == nil {
