@@ -129,7 +129,7 @@ func (c *compactor) check(ctx context.Context) error {
 	}
 	c.seen = applied
 	size := c.stateSize()
-	if review || size > c.measured+c.growthToMeasure() {
+	if c.needsMeasuring(size, review) {
 		began := time.Now()
 		c.measure()
 		if review {
@@ -154,21 +154,34 @@ func (c *compactor) check(ctx context.Context) error {
 	if c.logExceeds(may) {
 		err = c.shortenLog(may)
 	}
-	if size > live+c.overhead+may.state {
+	if c.stateExceeds(size, may) {
 		err = errors.Join(err, c.rewrite(ctx))
 	}
 	return err
 }
 
-// growthToMeasure returns by how much the state may grow before its live data is measured again. That walks every version of every
-// key, so it is done seldom while the disk is far from tight.
-func (c *compactor) growthToMeasure() uint64 {
+// needsMeasuring reports whether the live data must be measured again. That walks every version of every key. So on an ample disk,
+// growth alone leads to it only when the last figure would start a copy.
+func (c *compactor) needsMeasuring(size uint64, review bool) bool {
 	const ampleRoom = 1 << 30
-	share := c.live.Load() / 8
-	if c.s.diskFree.Load() > c.tightBelow()+ampleRoom {
-		return 64<<20 + share
+	live := c.live.Load()
+	grown := size - min(size, c.measured)
+	switch {
+	case review:
+		return true
+	case c.s.diskFree.Load() <= c.tightBelow()+2*grown+ampleRoom:
+		return grown > 8<<20+live/8
+	case grown <= 64<<20+live/8:
+		return false
+	default:
+		may := busy(live)
+		return c.stateExceeds(size, may) || c.logExceeds(may)
 	}
-	return 8<<20 + share
+}
+
+// stateExceeds reports whether a state of that size is over its allowance.
+func (c *compactor) stateExceeds(size uint64, may allowance) bool {
+	return size > c.live.Load()+c.overhead+may.state
 }
 
 // atRest reports whether changes have all but stopped. A start counts as a change, so that no copy competes with it.
