@@ -64,6 +64,8 @@ type Tx struct {
 	Line fair.Line
 	// OnLowDisk lets a small entry that an emergency may need use the space below the disk's watermark.
 	OnLowDisk bool
+	// Unhurried lets it wait a few milliseconds for other entries, with which it then shares one write of the log.
+	Unhurried bool
 }
 
 // Outgoing is an event as the outbox hands it to a publisher, in order of (Rev, Index).

@@ -11,6 +11,10 @@ import (
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/require"
+
+	"ferrite/internal/testwait"
+	"ferrite/inventory"
 	"ferrite/node"
 	"ferrite/persistence"
 	"ferrite/persistence/storage"
@@ -91,4 +95,35 @@ func TestAnAnswerNeedsNoStorage(t *testing.T) {
 	if n := after.Stats().OutboxDepth; n != 51 {
 		t.Errorf("%d events after the restart, wanted 51", n)
 	}
+}
+
+func TestARecordOnDiskIsReadWhileTheStorageWrites(t *testing.T) {
+	var held atomic.Pointer[chan struct{}]
+	cfg := raftConfigIn(filepath.Join(t.TempDir(), "data"))
+	cfg.hold = func(store storage.Storage) storage.Storage { return heldKV{store, &held} }
+	s := openRaft(t, cfg)
+	gate := make(chan struct{})
+	held.Store(&gate)
+	defer close(gate)
+
+	key := persistence.Key{Kind: persistence.KindJobItem, ID: "job/000001"}
+	item := &inventory.JobItem{State: inventory.ItemRunning}
+	create := persistence.Tx{If: []persistence.Cond{{Key: key}}, Put: []persistence.Put{{Key: key, Value: item}}}
+	_, err := s.Commit(t.Context(), create)
+	require.NoError(t, err)
+
+	read := make(chan any, 2)
+	go func() {
+		record, _ := s.Get(key)
+		read <- record.Value
+		read <- s.StoredMembers("a node without an inventory")
+	}()
+	require.True(t, testwait.Poll(testwait.Timeout, func() bool { return len(read) == 2 }), "a read waits for the storage")
+	require.Equal(t, item, <-read)
+	require.Nil(t, <-read)
+
+	var conflict *persistence.Conflict
+	_, err = s.Commit(t.Context(), create)
+	require.ErrorAs(t, err, &conflict)
+	require.Equal(t, item, conflict.Cur.Value)
 }

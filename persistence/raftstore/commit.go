@@ -41,6 +41,8 @@ type proposal struct {
 	// foreign: it came from another member, which resolves an unknown outcome itself.
 	foreign bool
 	flight  *atomic.Int64 // its in-flight counter; may be nil
+
+	unhurried bool // see persistence.Tx
 }
 
 // future delivers the log's result: Error waits for it, Response is an outcome.
@@ -171,7 +173,7 @@ func (s *Store) enqueue(e *state.Entry, done func(node.Rev, error)) (*proposal, 
 		}
 	}
 	e.Ahead = nil
-	p := &proposal{entry: e, data: data, done: s.Remember(e, done), line: e.Line, born: time.Now()}
+	p := &proposal{entry: e, data: data, done: s.Remember(e, done), line: e.Line, unhurried: e.Unhurried, born: time.Now()}
 	if err = s.committer.add(p); err != nil {
 		s.Discard(e)
 	}

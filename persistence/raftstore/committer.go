@@ -33,6 +33,8 @@ type committer struct {
 	pending fair.Queue[*proposal]
 	took    time.Duration // see Backlog.Commit
 	closed  bool
+
+	gathering *time.Timer // ends the wait of unhurried proposals for others; nil = what is pending goes at once
 }
 
 // sentGroup is proposals that the log has been handed together.
@@ -66,15 +68,39 @@ func (c *committer) add(p *proposal) error {
 		return persistence.ErrClosed
 	}
 	c.pending.Push(p.line, p)
-	c.wake.Signal()
+
+	switch {
+	case !p.unhurried || c.pending.Len() >= groupSize:
+		c.endGathering()
+	case c.pending.Len() == 1:
+		c.gathering = time.AfterFunc(gatherTime, func() {
+			c.mu.Lock()
+			defer c.mu.Unlock()
+			c.endGathering()
+		})
+	case c.gathering == nil:
+		c.wake.Signal()
+	}
 	return nil
+}
+
+// gatherTime is how long an unhurried proposal waits for others. A write of the log, and waking all its readers, costs more CPU than an entry.
+const gatherTime = 4 * time.Millisecond
+
+// endGathering lets the pending proposals go. mu is held.
+func (c *committer) endGathering() {
+	if c.gathering != nil {
+		c.gathering.Stop()
+		c.gathering = nil
+	}
+	c.wake.Signal()
 }
 
 // close refuses later proposals and waits until those before are settled, or limit has passed.
 func (c *committer) close(limit time.Duration) {
 	c.mu.Lock()
 	c.closed = true
-	c.wake.Signal()
+	c.endGathering()
 	c.mu.Unlock()
 	done := make(chan struct{})
 	go func() { c.ended.Wait(); close(done) }()
@@ -184,6 +210,9 @@ func (c *committer) take() []*proposal {
 }
 
 func (c *committer) nextGroup() []*proposal {
+	if c.gathering != nil {
+		return nil
+	}
 	group := make([]*proposal, 0, min(c.pending.Len(), groupSize))
 	for len(group) < groupSize {
 		p, ok := c.pending.Pop()

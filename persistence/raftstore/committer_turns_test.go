@@ -6,6 +6,8 @@ package raftstore
 import (
 	"slices"
 	"testing"
+	"testing/synctest"
+	"time"
 
 	"github.com/stretchr/testify/require"
 
@@ -42,5 +44,30 @@ func TestNoProposalStarves(t *testing.T) { // Q1
 	for seed := range uint64(5) {
 		c := &committer{pending: newPending()}
 		fairtest.Play(t, seed, c.pending.Limit, &steppedCommitter{t: t, c: c})
+	}
+}
+
+func TestOnlyUnhurriedProposalsWaitForOthers(t *testing.T) {
+	for name, x := range map[string]struct {
+		unhurried []bool
+		waits     time.Duration
+	}{
+		"alone":            {[]bool{true}, gatherTime},
+		"several":          {[]bool{true, true, true}, gatherTime},
+		"before a request": {[]bool{true, false, true}, 0},
+		"after a request":  {[]bool{false, true}, 0},
+		"a whole group":    {slices.Repeat([]bool{true}, groupSize), 0},
+	} {
+		synctest.Test(t, func(t *testing.T) {
+			c := &committer{pending: newPending()}
+			c.wake.L = &c.mu
+			began := time.Now()
+			for _, unhurried := range x.unhurried {
+				require.NoError(t, c.add(&proposal{unhurried: unhurried}))
+			}
+
+			require.Len(t, c.take(), len(x.unhurried), name)
+			require.Equal(t, x.waits, time.Since(began), name)
+		})
 	}
 }

@@ -220,7 +220,7 @@ func (a *applying) transaction(le LogEntry, e *Entry) (refused, err error) {
 // check tests an entry's conditions and unique keys against the present state.
 func (a *applying) check(e *Entry) (refused, err error) {
 	for _, c := range e.Conds {
-		cur, err := a.current(c.Key)
+		cur, err := a.header(c.Key)
 		if err != nil {
 			return nil, err
 		}
@@ -228,7 +228,7 @@ func (a *applying) check(e *Entry) (refused, err error) {
 		case cur == nil && c.Rev != 0:
 			return &persistence.Conflict{Cur: persistence.Record{Key: c.Key}}, nil
 		case cur != nil && cur.Rev != c.Rev:
-			return &persistence.Conflict{Cur: cur.record()}, nil
+			return a.conflictWith(c.Key)
 		}
 	}
 	var claimed map[string]persistence.Key
@@ -250,6 +250,15 @@ func (a *applying) check(e *Entry) (refused, err error) {
 		}
 	}
 	return nil, nil
+}
+
+// conflictWith returns the refusal of an entry that has expected another version of an existing record.
+func (a *applying) conflictWith(k persistence.Key) (refused, err error) {
+	cur, err := a.current(k)
+	if err != nil {
+		return nil, err
+	}
+	return &persistence.Conflict{Cur: cur.record()}, nil
 }
 
 // touches reports whether the entry deletes or rewrites the record, so that its unique keys are free for others.
@@ -287,6 +296,25 @@ func (a *applying) current(k persistence.Key) (*Stored, error) {
 		return nil, err
 	}
 	return a.r.decodeWhole(k, data)
+}
+
+// header is current for a record that is only compared or replaced. It decodes a value from the disk only if that may refer to large values.
+func (a *applying) header(k persistence.Key) (*Stored, error) {
+	if !k.Kind.Info().OnDisk || partsOf[k.Kind] != nil {
+		return a.current(k)
+	}
+
+	key := RecordKey(k)
+	data, err := a.tx.Get(key)
+	if data == nil || err != nil {
+		return nil, err
+	}
+	cur, _, err := DecodeRecord(k, data)
+	if err != nil {
+		return nil, err
+	}
+	cur.hash = pairHash(key, data)
+	return cur, nil
 }
 
 // Wrote looks for the transaction among the records that it put: its id in one of them means that it was applied (L2).

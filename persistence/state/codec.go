@@ -58,15 +58,12 @@ func (c *Codec) Encode(k persistence.Key, v any) ([]byte, error) {
 		}
 		v = sealed
 	}
-	data, err := jsonvalue.Append(head.appendHead(make([]byte, 0, usualRecord)), v)
+	data, err := jsonvalue.Append(head.appendHead(nil), v)
 	if err != nil {
 		return nil, fmt.Errorf("%s %s: %w", info.Name, k.ID, err)
 	}
 	return data, nil
 }
-
-// usualRecord is room for most records, in bytes.
-const usualRecord = 2 << 10
 
 // Decode is encode's inverse. Numbers in maps come back as float64, or as json.Number where a float64 would lose digits.
 // Large parts stay references.

@@ -28,12 +28,13 @@ func (r *Replica) members(nodeUUID string, ofInventory, ofPlugins []string) *inv
 }
 
 func (r *Replica) quickMembers(nodeUUID string, ofInventory, ofPlugins []string) (_ *inventory.Hardware, ok bool) {
-	v, done, err := r.View()
+	key := persistence.Key{Kind: persistence.KindInventory, ID: nodeUUID}
+	v, done, err := r.sourceOf(key)
 	if err != nil {
 		return nil, false
 	}
 	defer done()
-	h, ok := r.unjoined(v, persistence.Key{Kind: persistence.KindInventory, ID: nodeUUID}).(*inventory.Hardware)
+	h, ok := r.unjoined(v, key).(*inventory.Hardware)
 	if !ok || h.Parts == nil {
 		return h, ok
 	}

@@ -54,6 +54,8 @@ type Entry struct {
 	Ahead []*Entry  // only the proposer has these: they bring large values that do not fit into this entry
 	Line  fair.Line // only the proposer has it
 
+	Unhurried bool // see Tx; only the proposer has it
+
 	reserve bool // it may use the reserve; only its proposer knows
 }
 
@@ -194,7 +196,9 @@ func DecodeEntry(b []byte) (*Entry, error) {
 	}
 	e.Dels = r.keys()
 	e.prefix = r.keys()
-	for range r.count() {
+	puts := r.count()
+	e.Puts = slices.Grow(e.Puts, min(puts, maxParts))
+	for range puts {
 		e.Puts = append(e.Puts, EntryPut{Key: r.Key(), uniq: r.strings(), Data: r.bytes()})
 	}
 	for range r.count() {
@@ -220,8 +224,11 @@ func AppendString(b []byte, v string) []byte {
 
 // AppendKey appends a record's key.
 func AppendKey(b []byte, k persistence.Key) []byte {
-	k = storedKey(k)
-	return AppendString(append(b, byte(k.Kind)), k.ID)
+	kind, prefix := storedKind(k.Kind)
+	b = append(b, byte(kind))
+	b = binary.AppendUvarint(b, uint64(len(prefix)+len(k.ID)))
+	b = append(b, prefix...)
+	return append(b, k.ID...)
 }
 
 func appendKeys(b []byte, keys []persistence.Key) []byte {

@@ -23,15 +23,22 @@ const (
 	laterPrefix = "kind/"                 // of a setting's ID: "kind/9/UUID"
 )
 
-// storedKey is the key as log and state have it.
-func storedKey(k persistence.Key) persistence.Key {
-	if k.Kind <= firstKinds {
-		return k
+var laterPrefixes = func() (byKind [256]string) {
+	for kind := range byKind {
+		byKind[kind] = laterPrefix + strconv.Itoa(kind) + "/"
 	}
-	return persistence.Key{Kind: persistence.KindSetting, ID: laterPrefix + strconv.Itoa(int(k.Kind)) + "/" + k.ID}
+	return byKind
+}()
+
+// storedKind returns a kind as log and state have it, and the prefix that the IDs of its records have there.
+func storedKind(k persistence.Kind) (_ persistence.Kind, prefix string) {
+	if k <= firstKinds {
+		return k, ""
+	}
+	return persistence.KindSetting, laterPrefixes[k]
 }
 
-// keyFrom is storedKey's inverse. A kind that this version does not know stays a setting.
+// keyFrom returns the key that a stored one stands for. A kind that this version does not know stays a setting.
 func keyFrom(k persistence.Key) persistence.Key {
 	if k.Kind != persistence.KindSetting {
 		return k

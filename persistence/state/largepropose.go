@@ -137,11 +137,12 @@ func (r *Replica) Prepare(tx persistence.Tx) (*Entry, error) {
 			tx.Put[i].Value, large = rest, append(large, some...)
 		}
 	}
-	e, err := r.writer().Prepare(tx)
+	e, err := r.writer().prepare(tx, r.Node)
 	if err != nil {
 		return nil, err
 	}
 	e.Line = tx.Line
+	e.Unhurried = tx.Unhurried
 	return e, r.carry(e, large)
 }
 

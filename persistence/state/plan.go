@@ -28,7 +28,7 @@ type planPut struct {
 
 // plan works out an entry's effects, and changes nothing.
 func (a *applying) plan(rev node.Rev, e *Entry) (*plan, error) {
-	p := &plan{rev: rev, events: e.events, trim: e.Trim}
+	p := &plan{rev: rev, events: e.events, trim: e.Trim, puts: make([]planPut, 0, len(e.Puts))}
 	for _, k := range e.Dels {
 		cur, err := a.current(k)
 		if err != nil {
@@ -44,7 +44,7 @@ func (a *applying) plan(rev node.Rev, e *Entry) (*plan, error) {
 		}
 	}
 	for _, ep := range e.Puts {
-		old, err := a.current(ep.Key)
+		old, err := a.header(ep.Key)
 		if err != nil {
 			return nil, err
 		}

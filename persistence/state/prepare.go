@@ -6,6 +6,7 @@ package state
 import (
 	"errors"
 	"fmt"
+	"slices"
 
 	"ferrite/node"
 	"ferrite/persistence"
@@ -13,6 +14,11 @@ import (
 
 // Prepare validates a transaction and turns it into an entry, before anything reaches the log.
 func (c *Codec) Prepare(tx persistence.Tx) (*Entry, error) {
+	return c.prepare(tx, func(string) (*node.Node, bool) { return nil, false })
+}
+
+// prepare is Prepare for a caller that knows the stored nodes.
+func (c *Codec) prepare(tx persistence.Tx, stored func(uuid string) (*node.Node, bool)) (*Entry, error) {
 	e := &Entry{Conds: tx.If, Dels: tx.Del, prefix: tx.DelPrefix, events: tx.Events, reserve: tx.Reserve}
 	changes := len(tx.Put) + len(tx.Del) + len(tx.DelPrefix)
 	switch {
@@ -26,6 +32,7 @@ func (c *Codec) Prepare(tx persistence.Tx) (*Entry, error) {
 	if err := distinct(tx); err != nil {
 		return nil, err
 	}
+	e.Puts = slices.Grow(e.Puts, len(tx.Put))
 	size := 0
 	for _, p := range tx.Put {
 		if len(p.Uniq) > 0 && p.Kind.Info().OnDisk {
@@ -38,7 +45,11 @@ func (c *Codec) Prepare(tx persistence.Tx) (*Entry, error) {
 		if size += len(data); size > e.limit() {
 			return nil, tooBig(size, append(e.Puts, EntryPut{Key: p.Key, Data: data}))
 		}
-		value, err := c.readBack(p, data)
+		var before *node.Node
+		if p.Kind == persistence.KindNode {
+			before, _ = stored(p.ID)
+		}
+		value, err := c.readBack(p, data, before)
 		if err != nil {
 			return nil, unreadable(err)
 		}

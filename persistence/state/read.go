@@ -33,7 +33,7 @@ func (r *Replica) lookup(k persistence.Key) *Stored {
 // Get implements Store.
 func (r *Replica) Get(k persistence.Key) (persistence.Record, bool) {
 	c := r.lookup(k)
-	if c == nil && k.Kind.Info().OnDisk && !r.isMissingReceipt(k) {
+	if c == nil && k.Kind.Info().OnDisk {
 		c = r.fromDisk(k)
 	}
 	if c == nil {
@@ -42,37 +42,25 @@ func (r *Replica) Get(k persistence.Key) (persistence.Record, bool) {
 	return c.record(), true
 }
 
-// isMissingReceipt spares each request with a new idempotency key the wait for a storage that writes behind. It leaves
-// failures to fromDisk.
-func (r *Replica) isMissingReceipt(k persistence.Key) bool {
-	if k.Kind != persistence.KindReceipt {
-		return false
-	}
-
-	store, err := r.holdStorage()
-	if err != nil {
-		return false
-	}
-	defer store.users.Done()
-
-	data, err := store.Latest(RecordKey(k))
-	return data == nil && err == nil
-}
-
 // viewOrFail is View for a reader that has no error to return. While the replica is damaged it fails as the read that found the damage did,
 // because its empty answer would be taken for the truth.
 func (r *Replica) viewOrFail() (storage.View, func(), error) {
 	v, done, err := r.View()
+	r.failIfDamaged(err)
+	return v, done, err
+}
+
+func (r *Replica) failIfDamaged(err error) {
 	if errors.Is(err, persistence.ErrDamaged) {
 		r.onFail(err)
 	}
-	return v, done, err
 }
 
 // fromDisk reads a record of a kind that is kept on disk only; nil when there is none.
 func (r *Replica) fromDisk(k persistence.Key) *Stored {
-	v, done, err := r.viewOrFail()
+	v, done, err := r.sourceOf(k)
 	if err != nil {
+		r.failIfDamaged(err)
 		return nil
 	}
 	defer done()

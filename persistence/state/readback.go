@@ -4,8 +4,10 @@
 package state
 
 import (
+	"cmp"
 	"math"
 	"reflect"
+	"slices"
 	"time"
 	"unicode/utf8"
 
@@ -15,12 +17,12 @@ import (
 )
 
 // readBack returns the value that every member will decode from data, the encoding of p (L4). An operation rewrites its node many times, so
-// such a node and its timeline records are copied if JSON would not alter them. A node at rest is always decoded, which interns its strings.
-func (c *Codec) readBack(p persistence.Put, data []byte) (any, error) {
+// such a node and its timeline records are copied if JSON would not alter them. before is the node that p replaces; nil = none is known.
+func (c *Codec) readBack(p persistence.Put, data []byte, before *node.Node) (any, error) {
 	switch v := p.Value.(type) {
 	case *node.Node:
-		if v.Intent != nil || v.Paused != nil {
-			if copied, ok := copyNode(v); ok {
+		if !needsInterning(v, before) {
+			if copied, ok := copyNode(v, before); ok {
 				return copied, nil
 			}
 		}
@@ -32,15 +34,45 @@ func (c *Codec) readBack(p persistence.Put, data []byte) (any, error) {
 	return c.Decode(p.Key, data)
 }
 
-// copyNode returns a deep copy of n; ok is false if decoding might give anything else.
-func copyNode(n *node.Node) (_ *node.Node, ok bool) {
+// needsInterning reports whether a node comes to rest, and may have new texts that other nodes have too. Only decoding shares them.
+func needsInterning(n, before *node.Node) bool {
+	if n.Intent != nil || n.Paused != nil {
+		return false
+	}
+	wasSwitched := before != nil && before.Intent != nil && before.Intent.IsPowerAction()
+	return !wasSwitched || !slices.EqualFunc(nodeMaps(n), nodeMaps(before), isSameMap)
+}
+
+func isSameMap(a, b namedMap) bool {
+	return reflect.ValueOf(*a.m).UnsafePointer() == reflect.ValueOf(*b.m).UnsafePointer()
+}
+
+// copyNode returns a deep copy of n; ok is false if decoding might give anything else. The objects that n has taken over from before
+// stay shared, because they have been read back already, and stored values are immutable.
+func copyNode(n, before *node.Node) (_ *node.Node, ok bool) {
 	if n.HasTypedInfo() { // only decoding gives it its ShownInfo
 		return nil, false
 	}
 	copied := *n
 	copied.Rev, copied.Created, copied.ShownInfo = 0, 0, nil
-	return &copied, detach(reflect.ValueOf(&copied).Elem())
+
+	objects := nodeMaps(&copied)
+	for i, stored := range nodeMaps(cmp.Or(before, &noNode)) {
+		if isSameMap(objects[i], stored) {
+			*objects[i].m = nil // hidden from detach
+		}
+	}
+	ok = detach(reflect.ValueOf(&copied).Elem())
+
+	for i, own := range nodeMaps(n) {
+		if *objects[i].m == nil {
+			*objects[i].m = *own.m
+		}
+	}
+	return &copied, ok
 }
+
+var noNode node.Node
 
 // detach replaces what v refers to by copies, and reports whether all of it survives JSON unchanged.
 func detach(v reflect.Value) bool {

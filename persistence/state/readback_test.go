@@ -37,7 +37,7 @@ func requirePutReadsAsDecoded(t require.TestingT, c *Codec, put persistence.Put)
 	data, err := c.Encode(put.Key, put.Value)
 	require.NoError(t, err)
 	want, errDecode := c.Decode(put.Key, data)
-	got, err := c.readBack(put, data)
+	got, err := c.readBack(put, data, nil)
 	require.Equal(t, errDecode == nil, err == nil)
 	require.Equal(t, want, got)
 }
@@ -45,7 +45,7 @@ func requirePutReadsAsDecoded(t require.TestingT, c *Codec, put persistence.Put)
 func TestCopyOfANodeHasEveryFieldAndIsIndependent(t *testing.T) {
 	n := fullNode()
 	requireReadsAsDecoded(t, testCodec(t, storetest.GoldenKey), n)
-	copied, ok := copyNode(n)
+	copied, ok := copyNode(n, nil)
 	require.True(t, ok, "detach does not know the type of a field")
 	n.Extra["in"], n.Traits[0], n.Intent.Steps[0].Args["in"], *n.AutomatedClean = 1, "", 1, false
 	copied.Rev, copied.Created = n.Rev, n.Created
@@ -109,5 +109,39 @@ func TestProposerAndFollowersReadTheSameTimeline(t *testing.T) { // L4
 		{Events: []inventory.TimelineEvent{{}, {Text: "\xff"}}},
 	} {
 		requirePutReadsAsDecoded(t, c, persistence.Put{Key: persistence.Key{Kind: persistence.KindTimeline, ID: "n/1"}, Value: record})
+	}
+}
+
+func TestASwitchedNodeSharesItsUnchangedObjects(t *testing.T) { // L4
+	c := testCodec(t, storetest.GoldenKey)
+	before := fullNode()
+	before.Intent.Verb = node.VerbPower
+	key := persistence.Key{Kind: persistence.KindNode, ID: before.UUID}
+
+	for name, x := range map[string]struct {
+		ends, changes, shares bool
+	}{
+		"under way":              {shares: true},
+		"under way, and changed": {changes: true, shares: true},
+		"at rest":                {ends: true, shares: true},
+		"at rest, and changed":   {ends: true, changes: true},
+	} {
+		n := before.Clone()
+		if x.ends {
+			n.Intent, n.Paused = nil, nil
+		}
+		if x.changes {
+			n.Extra = node.With(n.Extra, "count", 7) // it is read back as a float64
+		}
+		data, err := c.Encode(key, n)
+		require.NoError(t, err)
+		want, err := c.Decode(key, data)
+		require.NoError(t, err)
+
+		got, err := c.readBack(persistence.Put{Key: key, Value: n}, data, before)
+
+		require.NoError(t, err)
+		require.Equal(t, want, got, name)
+		require.Equal(t, x.shares, isSameMap(nodeMaps(before)[0], nodeMaps(got.(*node.Node))[0]), name)
 	}
 }

@@ -7,6 +7,7 @@ import (
 	"encoding/binary"
 	"errors"
 	"fmt"
+	"slices"
 
 	"ferrite/node"
 	"ferrite/persistence"
@@ -52,9 +53,11 @@ func (r *Stored) value() any {
 
 // RecordKey is a record's key in the storage.
 func RecordKey(k persistence.Key) []byte {
-	k = storedKey(k)
-	b := make([]byte, 0, 2+len(k.ID))
-	return append(append(b, KeyRecord, byte(k.Kind)), k.ID...)
+	kind, prefix := storedKind(k.Kind)
+	b := make([]byte, 0, 2+len(prefix)+len(k.ID))
+	b = append(b, KeyRecord, byte(kind))
+	b = append(b, prefix...)
+	return append(b, k.ID...)
 }
 
 // ParseRecordKey is RecordKey's inverse.
@@ -142,7 +145,7 @@ func encodeEvent(v persistence.Event) []byte {
 	return append(b, v.Body...)
 }
 
-// DecodeEvent reads an event of the outbox. It masks the secrets that older versions left in.
+// DecodeEvent reads an event of the outbox. It masks the secrets that older versions left in. The body shares the bytes of b.
 func DecodeEvent(b []byte) (persistence.Event, error) {
 	if len(b) == 0 || b[0] > recordVersion {
 		return persistence.Event{}, fmt.Errorf("event of an unknown format: %w", datadir.ErrNewer)
@@ -152,7 +155,7 @@ func DecodeEvent(b []byte) (persistence.Event, error) {
 	if r.bad {
 		return persistence.Event{}, errors.New("the event is damaged")
 	}
-	v.Body = append([]byte{}, maskEvent(r.Rest)...)
+	v.Body = slices.Clip(maskEvent(r.Rest))
 	return v, nil
 }
 

@@ -78,6 +78,9 @@ func withoutSecrets(v any) any {
 		y.Error = redact.URLSecrets(x.Error)
 		return &y
 	case *inventory.TimelineRecord:
+		if !slices.ContainsFunc(x.Events, func(e inventory.TimelineEvent) bool { return redact.URLSecrets(e.Text) != e.Text }) {
+			return x
+		}
 		y := *x
 		y.Events = slices.Clone(x.Events)
 		for i, e := range y.Events {
