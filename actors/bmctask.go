@@ -28,7 +28,7 @@ func (a *nodeActor) watchTask() {
 	}
 	a.watching = true
 	self := a.seat
-	go func() {
+	go func(t node.BMCTask) { // a captured one would be allocated for every message
 		seen, pause, ok := f.lookAtTask(n, t)
 		if ok {
 			f.post(n.UUID, self, &outcome{msg: seen})
@@ -37,7 +37,7 @@ func (a *nodeActor) watchTask() {
 		if f.runner.Sleep(pause) {
 			f.post(n.UUID, self, &taskWatched{})
 		}
-	}()
+	}(t)
 }
 
 // lookAtTask asks the driver of the step that began a task. Without that driver, only an operator can lift the guard.

@@ -15,6 +15,7 @@ import (
 
 	"ferrite/actors/internal/failpoint"
 	"ferrite/actors/internal/permit"
+	"ferrite/internal/fair"
 	"ferrite/inventory"
 	"ferrite/node"
 	"ferrite/persistence"
@@ -58,6 +59,7 @@ func (a *nodeActor) propose(c actor.Context, p *pending, tx persistence.Tx) {
 		addPrecondition(&tx, p.c.meta.If)
 	}
 	tx.Line = a.lineOf(p)
+	tx.Unhurried = tx.Line.Class == fair.Job && a.switchesOrVerifies(p)
 	a.commit, p.tx = p, tx
 	self, root := c.Self(), a.f.system.Root
 	a.f.cfg.Store.Submit(tx, func(rev node.Rev, err error) { root.Send(self, &committed{rev, err}) })

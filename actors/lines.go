@@ -43,6 +43,13 @@ func (a *nodeActor) lineOf(p *pending) fair.Line {
 	return fair.Line{Caller: fair.Caller(op.By), Class: fair.Job}
 }
 
+// switchesOrVerifies reports whether a commit begins, continues or ends a power action or a verification. Unlike the commits of a flow,
+// it holds no slot that others wait for.
+func (a *nodeActor) switchesOrVerifies(p *pending) bool {
+	op := cmp.Or(operationOf(p.d.Node), operationOf(a.n))
+	return op != nil && (op.IsPowerAction() || op.Verb == node.VerbVerify)
+}
+
 // keepLine remembers the line of a commit that begins or claims an operation. It is called before the actor takes the new record.
 func (a *nodeActor) keepLine(p *pending) {
 	if a.carries(operationOf(a.n)) {

@@ -21,13 +21,20 @@ import (
 )
 
 // linesOf returns the lines of the commits that follow from an action.
-func (w *world) linesOf(action func()) []fair.Line {
+func (w *world) linesOf(action func()) (lines []fair.Line) {
+	for _, tx := range w.commitsOf(action) {
+		lines = append(lines, tx.Line)
+	}
+	return lines
+}
+
+func (w *world) commitsOf(action func()) []persistence.Tx {
 	var mu sync.Mutex
-	var lines []fair.Line
+	var commits []persistence.Tx
 	w.store.SetHook(func(tx persistence.Tx) memory.Fault {
 		mu.Lock()
 		defer mu.Unlock()
-		lines = append(lines, tx.Line)
+		commits = append(commits, tx)
 		return memory.Fault{}
 	})
 	action()
@@ -35,7 +42,7 @@ func (w *world) linesOf(action func()) []fair.Line {
 	w.store.SetHook(nil)
 	mu.Lock()
 	defer mu.Unlock()
-	return lines
+	return commits
 }
 
 func TestAnOperationStaysInTheLineThatBeganIt(t *testing.T) { // Q1
@@ -67,6 +74,33 @@ func TestAnOperationStaysInTheLineThatBeganIt(t *testing.T) { // Q1
 		claim := fair.Line{Caller: fair.Caller("alice"), Class: fair.Job}
 		outcome := fair.Line{Caller: claim.Caller, Class: fair.Request, Continues: true}
 		assert.Equal(t, []fair.Line{claim, outcome}, w.linesOf(takeOver), "only the claim of a takeover gives way")
+	})
+}
+
+func TestOnlyAJobsSwitchingAndVerifyingIsUnhurried(t *testing.T) { // Q1
+	bubble.Test(t, func(t *testing.T) {
+		w := newWorld(t, nil)
+		id := w.create(nil)
+		for _, x := range []struct {
+			rank      node.Rank
+			msg       node.Msg
+			unhurried bool
+		}{
+			{node.RankBulk, node.SetProvision{Verb: "manage"}, true},
+			{node.RankBulk, node.SetPower{Target: node.PowerOn}, true},
+			{node.RankCommand, node.SetPower{Target: node.PowerOff}, false},
+			{node.RankBulk, node.SetProvision{Verb: "provide"}, false},
+		} {
+			commits := w.commitsOf(func() {
+				_, err := w.f.Do(t.Context(), id, node.Meta{Rank: x.rank}, x.msg)
+				require.NoError(t, err)
+			})
+
+			require.NotEmpty(t, commits)
+			for _, tx := range commits {
+				assert.Equal(t, x.unhurried, tx.Unhurried, "%+v", x)
+			}
+		}
 	})
 }
 

@@ -13,7 +13,11 @@ import (
 // Plan returns what a provision request would do to a node. The node's actor makes the same plan again when it decides.
 func (f *Fleet) Plan(n *node.Node, m node.SetProvision) flowplan.Plan {
 	owner := f.atOwner(n)
-	return flowplan.For(node.Env{Policy: owner.policy(), Facts: owner.facts(n, m)}, n, m)
+	env := node.Env{Policy: owner.policy(), Facts: node.Facts{Drivers: f.skills}}
+	if !m.Manages() { // only flows are planned from the other facts
+		env.Facts = owner.facts(n, m)
+	}
+	return flowplan.For(env, n, m)
 }
 
 // Validate says of each interface whether it could work (GET validate). It never talks to a BMC or to another server.

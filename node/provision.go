@@ -28,6 +28,9 @@ func InternalEvent(s State, event string) bool {
 	return s == Cleaning && event == "manage" || s == Deleting && event == "clean"
 }
 
+// Manages reports whether the verb is "manage", which starts no flow.
+func (m SetProvision) Manages() bool { return m.Event() == "manage" }
+
 // Event is the FSM event of the verb.
 func (m SetProvision) Event() string { return VerbTable[m.Verb].Event }
 

@@ -109,7 +109,11 @@ func (x *Index) WatchOrphans(ctx context.Context, every time.Duration, found fun
 // Children returns the UUIDs of a node's children in order.
 func (x *Index) Children(uuid string) []string {
 	x.mu.RLock()
-	loaded, ids := x.loaded, slices.Sorted(maps.Keys(x.children[uuid]))
+	loaded := x.loaded
+	var ids []string
+	if children := x.children[uuid]; len(children) > 0 {
+		ids = slices.Sorted(maps.Keys(children))
+	}
 	x.mu.RUnlock()
 	if !loaded {
 		x.Load()

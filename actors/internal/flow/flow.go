@@ -75,14 +75,14 @@ func (c *Control) QueueOutcome(ctx context.Context, line fair.Line, n *node.Node
 
 // QueueRequest waits for a slot if the request needs one. Requests hold a connection, so they do not queue behind the outcomes.
 func (c *Control) QueueRequest(ctx context.Context, line fair.Line, uuid string, m node.Msg) (leave func()) {
-	switch m.(type) {
+	switch m := m.(type) {
 	case node.SetPower:
 		c.powerCalls.Add(1)
 		return func() { c.powerCalls.Add(-1); c.powerAnswers.Add(1) }
 	case node.Lookup, node.Heartbeat, node.BootProgress:
 		return c.pass(ctx, line, c.agentCalls)
 	case node.SetProvision:
-		if n, ok := c.store.Node(uuid); ok && c.skills.Of(n, "deploy").Agent {
+		if n, ok := c.store.Node(uuid); ok && !m.Manages() && c.skills.Of(n, "deploy").Agent {
 			return c.pass(ctx, line, c.newFlows)
 		}
 	}
