@@ -44,9 +44,15 @@ var errDamagedFRU = errors.New("its content is empty or damaged")
 func (d driver) Nameplate(ctx context.Context, n *node.Node) (*node.Nameplate, error) {
 	ctx, cancel := withNameplateTime(ctx, n.Intent != nil)
 	defer cancel()
+
+	const name = "fru print"
+	k, err := d.key(ctx, n, name)
+	if err != nil {
+		return nil, err
+	}
 	spare := 0
 	ask := asker(func(q rmcp.Request) ([]byte, error) {
-		return d.send(ctx, n, "fru print", &engine.Call{Look: true, Spare: &spare}, q)
+		return d.do(ctx, n, name, k, &engine.Call{Look: true, Spare: &spare, Request: q, Known: n.Refused, By: requester(ctx, n)})
 	})
 	data, err := ask(encode(&app.GetDeviceIDRequest{}))
 	if err != nil {

@@ -243,6 +243,10 @@ func (e *Engine) handOver(limit context.Context, name string, k BMC, c *Call) ([
 		sh.mu.Unlock()
 		return nil, wrap(outcome{err: ErrClosed})
 	}
+	if !c.Slow {
+		sh.callers.Add(1)
+		defer sh.callers.Add(-1)
+	}
 	sh.inbox = append(sh.inbox, request{rec: sh.recordLocked(k), call: c, via: k.Route})
 	sh.rouseLocked()
 	select {

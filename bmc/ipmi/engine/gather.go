@@ -45,3 +45,16 @@ func (sh *shard) gather() {
 	}
 	sh.getUp()
 }
+
+// A job has dozens of calls under way, and each of their packets would wake the shard twice. So from crowdFrom callers on, it pauses
+// between its turns for crowdPause, which is less than a BMC takes to answer.
+const (
+	crowdFrom  = 8
+	crowdPause = time.Millisecond
+)
+
+// hasCrowd reports whether so many foreground calls are under way that they are served in batches.
+func (sh *shard) hasCrowd() bool {
+	_, oneByOne := sh.socks[mainPort].(*portable)
+	return !oneByOne && sh.callers.Load() >= crowdFrom
+}

@@ -4,6 +4,8 @@
 package engine
 
 import (
+	"context"
+	"sync"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -11,6 +13,9 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"ferrite/bmc"
+	"ferrite/bmc/ipmi/rmcp"
+	"ferrite/internal/testwait"
+	"ferrite/sim"
 )
 
 func TestOnlyAnswersThatNobodyWaitsForGather(t *testing.T) {
@@ -58,4 +63,28 @@ func TestARequestEndsTheGathering(t *testing.T) {
 		b.sh.gather() // the request is still there
 		require.Equal(t, gatherTime+gatherTime/4, time.Since(began))
 	})
+}
+
+func TestACrowdEndsWithItsCalls(t *testing.T) {
+	silent := fleet(t, func(c *sim.Config) { c.Dead = 1 })
+	e := started(t, patient())
+	k, err := e.Find(t.Context(), at(silent.Addr(0)))
+	require.NoError(t, err)
+	sh, err := e.shard(k.Addr)
+	require.NoError(t, err)
+	require.False(t, sh.hasCrowd())
+
+	ctx, cancel := context.WithCancel(t.Context())
+	defer cancel()
+	var callers sync.WaitGroup
+	for range crowdFrom {
+		callers.Go(func() {
+			_, _ = e.Do(ctx, PowerStatus, k, &Call{Request: rmcp.Request{NetFn: rmcp.NetChassis, Cmd: rmcp.CmdChassisStatus}})
+		})
+	}
+	require.True(t, testwait.Poll(testwait.Timeout, sh.hasCrowd))
+
+	cancel()
+	callers.Wait()
+	require.False(t, sh.hasCrowd())
 }

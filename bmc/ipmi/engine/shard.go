@@ -20,6 +20,8 @@ import (
 
 // shard is a few sockets and the one goroutine that owns every record on them.
 type shard struct {
+	callers atomic.Int32 // foreground calls under way
+
 	cfg    *Config
 	log    *slog.Logger
 	order  []*rmcp.Suite
@@ -126,6 +128,8 @@ func (sh *shard) loop() {
 		n, err := sh.socks[mainPort].receive()
 		switch {
 		case n > 0 || err != nil:
+		case busy && sh.hasCrowd():
+			time.Sleep(crowdPause)
 		case busy && sh.mayGather():
 			sh.gather()
 		default:
