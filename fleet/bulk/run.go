@@ -11,6 +11,7 @@ import (
 	"sync"
 	"time"
 
+	"ferrite/internal/workers"
 	"ferrite/inventory"
 	"ferrite/node"
 	"ferrite/persistence"
@@ -35,6 +36,7 @@ type run struct {
 	observer *observer
 	results  chan result
 	workers  sync.WaitGroup
+	pool     workers.Pool // a new goroutine would grow its stack several times for each request
 }
 
 // result is how one node ended.
@@ -73,6 +75,7 @@ func (r *Runner) resume(ctx context.Context, id string) error {
 		}
 		r.Logger.Info("bulk job taken over", "job", id, "from", from.Name, "started", j.Started, "total", j.Total)
 	}
+	defer x.pool.Close()
 	defer x.workers.Wait()
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
@@ -201,7 +204,9 @@ func (x *run) launch(ctx context.Context, index int, ticket node.Rev) (err error
 		x.pageStart = start
 	}
 	w := &worker{run: x, target: x.page[index-x.pageStart], key: itemKey(x.job.UUID, index), ticket: ticket}
-	x.workers.Go(func() {
+	x.workers.Add(1)
+	x.pool.Schedule(func() {
+		defer x.workers.Done()
 		var r result
 		if err := recovering(func() error { r = w.work(ctx); return ctx.Err() }); err != nil {
 			r.err = err
