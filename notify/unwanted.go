@@ -9,6 +9,7 @@ import (
 	"fmt"
 	"regexp"
 	"slices"
+	"strings"
 
 	"github.com/nats-io/nats.go"
 	"github.com/nats-io/nats.go/jetstream"
@@ -21,6 +22,9 @@ var subjectParts = regexp.MustCompile(`^(.+)\.(?:info|warn|error)\.(ferrite|bare
 
 // ownTopic returns the topic of an event of our own.
 func ownTopic(subject string) (topic string, own bool) {
+	if !strings.Contains(subject, ".ferrite.") { // the pattern costs more than publishing the event
+		return "", false
+	}
 	parts := subjectParts.FindStringSubmatch(subject)
 	if parts == nil || parts[2] != "ferrite" {
 		return "", false
