@@ -26,6 +26,7 @@ func (c *Codec) readBack(p persistence.Put, data []byte, before *node.Node) (any
 				return copied, nil
 			}
 		}
+		return c.decodeBeside(p, data, before)
 	case *inventory.TimelineRecord:
 		if copied := *v; detach(reflect.ValueOf(&copied).Elem()) {
 			return &copied, nil
@@ -34,17 +35,29 @@ func (c *Codec) readBack(p persistence.Put, data []byte, before *node.Node) (any
 	return c.Decode(p.Key, data)
 }
 
+// decodeBeside decodes a node, and keeps an unchanged driver_info of the version before, because the power sync holds on to that.
+func (c *Codec) decodeBeside(p persistence.Put, data []byte, before *node.Node) (any, error) {
+	decoded, err := c.Decode(p.Key, data)
+	if err == nil && before != nil && isSameMap(p.Value.(*node.Node).DriverInfo, before.DriverInfo) {
+		decoded.(*node.Node).DriverInfo = before.DriverInfo
+	}
+	return decoded, err
+}
+
 // needsInterning reports whether a node comes to rest, and may have new texts that other nodes have too. Only decoding shares them.
 func needsInterning(n, before *node.Node) bool {
 	if n.Intent != nil || n.Paused != nil {
 		return false
 	}
 	wasSwitched := before != nil && before.Intent != nil && before.Intent.IsPowerAction()
-	return !wasSwitched || !slices.EqualFunc(nodeMaps(n), nodeMaps(before), isSameMap)
+	isKept := func(now, then namedMap) bool {
+		return now.m == &n.DriverInternalInfo || isSameMap(*now.m, *then.m) // the former only gains the time of the switch
+	}
+	return !wasSwitched || !slices.EqualFunc(nodeMaps(n), nodeMaps(before), isKept)
 }
 
-func isSameMap(a, b namedMap) bool {
-	return reflect.ValueOf(*a.m).UnsafePointer() == reflect.ValueOf(*b.m).UnsafePointer()
+func isSameMap(a, b map[string]any) bool {
+	return reflect.ValueOf(a).UnsafePointer() == reflect.ValueOf(b).UnsafePointer()
 }
 
 // copyNode returns a deep copy of n; ok is false if decoding might give anything else. The objects that n has taken over from before
@@ -56,14 +69,19 @@ func copyNode(n, before *node.Node) (_ *node.Node, ok bool) {
 	copied := *n
 	copied.Rev, copied.Created, copied.ShownInfo = 0, 0, nil
 
+	before = cmp.Or(before, &noNode)
+	if n.Machine == before.Machine {
+		copied.Machine = nil // hidden from detach
+	}
 	objects := nodeMaps(&copied)
-	for i, stored := range nodeMaps(cmp.Or(before, &noNode)) {
-		if isSameMap(objects[i], stored) {
-			*objects[i].m = nil // hidden from detach
+	for i, stored := range nodeMaps(before) {
+		if isSameMap(*objects[i].m, *stored.m) {
+			*objects[i].m = nil
 		}
 	}
 	ok = detach(reflect.ValueOf(&copied).Elem())
 
+	copied.Machine = cmp.Or(copied.Machine, n.Machine)
 	for i, own := range nodeMaps(n) {
 		if *objects[i].m == nil {
 			*objects[i].m = *own.m

@@ -128,6 +128,7 @@ func TestASwitchedNodeSharesItsUnchangedObjects(t *testing.T) { // L4
 	} {
 		n := before.Clone()
 		if x.ends {
+			n.DriverInternalInfo = node.With(n.DriverInternalInfo, node.SwitchedAtKey, "2026-01-01T00:00:00")
 			n.Intent, n.Paused = nil, nil
 		}
 		if x.changes {
@@ -142,6 +143,7 @@ func TestASwitchedNodeSharesItsUnchangedObjects(t *testing.T) { // L4
 
 		require.NoError(t, err)
 		require.Equal(t, want, got, name)
-		require.Equal(t, x.shares, isSameMap(nodeMaps(before)[0], nodeMaps(got.(*node.Node))[0]), name)
+		require.Equal(t, x.shares, isSameMap(before.InstanceInfo, got.(*node.Node).InstanceInfo), name)
+		require.True(t, isSameMap(before.DriverInfo, got.(*node.Node).DriverInfo), name)
 	}
 }
