@@ -203,6 +203,12 @@ const (
 	first
 )
 
+// canWait reports whether a visit may give way to commands. A first check sends over a hundred requests, and waits for up to an interval.
+func (m *machine) canWait(v visit, why reason, now time.Time, at pace) bool {
+	isFirstCheck := v.asks && m.coverage == health.NotChecked
+	return isFirstCheck && why != urgent && now.Before(m.notBefore.Add(at.interval))
+}
+
 // visitDue returns the visit that the machine needs now.
 func (m *machine) visitDue(p health.Pulse, now time.Time) (visit, reason) {
 	v := visit{

@@ -52,6 +52,7 @@ type Watcher struct {
 	intruders       map[string][]*node.Node
 	began           time.Time
 	read            node.Rev // the changes of health records up to it are known
+	applied         node.Rev // at the last tick
 	stuck           bool     // a failure to commit has been logged
 }
 
@@ -83,6 +84,7 @@ func (w *Watcher) plan(now time.Time) (pending []*node.Node) {
 	w.pulses = w.Pulses(w.pulses[:0])
 	w.urgent, w.routine = nil, make([]visits.Visit, 0, len(w.routine))
 	firsts := w.pace.firstsPerTick
+	busy := w.logIsBusy()
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	if w.machines == nil {
@@ -108,7 +110,8 @@ func (w *Watcher) plan(now time.Time) (pending []*node.Node) {
 		if why == first {
 			firsts--
 		}
-		if why != notDue && (why != first || firsts >= 0) {
+		waits := why == first && firsts < 0 || busy && m.canWait(v, why, now, w.pace)
+		if why != notDue && !waits {
 			w.enqueue(v, why, now)
 		}
 		m.noteExpiry(p, now)
@@ -154,6 +157,16 @@ func (w *Watcher) refresh(p health.Pulse, now time.Time) *machine {
 		}
 	}
 	return m
+}
+
+// busyRate is the number of log entries a second which shows that somebody waits for a command for many nodes.
+const busyRate = 200
+
+// logIsBusy is asked once in each tick.
+func (w *Watcher) logIsBusy() bool {
+	before := w.applied
+	w.applied = w.Board.store.Applied()
+	return before != 0 && float64(w.applied-before) > busyRate*max(w.pace.tick.Seconds(), 1)
 }
 
 // enqueue lists a visit for the scheduler. A machine has at most one, which bounds what waits there.
