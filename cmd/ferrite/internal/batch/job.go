@@ -262,6 +262,10 @@ func (m *Runner) showSteps(ctx context.Context, id string, before map[string]boo
 			break
 		}
 		name := cmp.Or(item.Name, item.UUID)
+		if m.job.request.Target == "manage" && !before[name] { // most verifications are over before their node could be read
+			now[name] = true
+			continue
+		}
 		if n, err := m.job.api.GetNode(ctx, name); err == nil {
 			now[name] = true
 			m.Steps.Observe(name, n)
