@@ -135,18 +135,24 @@ func bigNode(i int) *node.Node {
 	}
 }
 
-// write has writers write their nodes through a member for a while, each change with one event of 3 KB.
-func (g *quorum) write(ctx context.Context, s *raftstore.Store, writers int, d time.Duration, row *Row) error {
+// change is what a writer commits: its node, and one event.
+type change struct {
+	node       func(writer int) *node.Node
+	eventBytes int
+}
+
+// write has writers commit a change through a member, again and again for a while.
+func (g *quorum) write(ctx context.Context, s *raftstore.Store, c change, writers int, d time.Duration, row *Row) error {
 	var mu sync.Mutex
 	var times []float64
 	var failed error
-	body := []byte(`{"payload":"` + strings.Repeat("p", 3000) + `"}`)
+	body := []byte(`{"payload":"` + strings.Repeat("p", c.eventBytes) + `"}`)
 	cpu, start := cpuTime(), time.Now()
 	end := start.Add(d)
 	var wg sync.WaitGroup
 	for w := range writers {
 		wg.Go(func() {
-			n, s := bigNode(w), s
+			n, s := c.node(w), s
 			mu.Lock()
 			rev := g.rev[w]
 			mu.Unlock()
@@ -238,7 +244,7 @@ func Commit(ctx context.Context, cfg CommitConfig) (*Report, error) {
 			if s == nil {
 				return nil, fmt.Errorf("%s: the log has no such member now", t.row.Name)
 			}
-			if err := t.g.write(ctx, s, t.writers, cfg.For, t.row); err != nil {
+			if err := t.g.write(ctx, s, change{bigNode, 3000}, t.writers, cfg.For, t.row); err != nil {
 				return nil, fmt.Errorf("%s: %w", t.row.Name, err)
 			}
 			cfg.step(i*(len(all)+2)+k+1, cfg.Rounds*(len(all)+2))

@@ -190,3 +190,18 @@ func TestDeployedAPIBench(t *testing.T) {
 	require.Len(t, r.Ratios, 4+ofEtcd)
 	require.Len(t, r.Goals, 2+ofEtcd)
 }
+
+func TestTheFirstHourCountsEachStep(t *testing.T) {
+	t.Parallel()
+
+	r := benchReport(t, "first-hour --bmcs 200 --rounds 1 --calm 200ms")
+
+	commits := map[string]float64{}
+	for _, row := range r.Results {
+		commits[row.Name] = row.Figures["commits_per_node"].Median
+	}
+	for step, want := range map[string]float64{"enroll": 1, "verify": 2, "switch on": 2, "come to rest": 0} {
+		require.InDelta(t, want, commits["ferrite, "+step], 0.9, step) // a job has commits of its own
+	}
+	require.Len(t, r.Ratios, 3, "each command against its bare commits")
+}

@@ -205,12 +205,13 @@ var house = map[string]place{
 
 	"conductor": {3, parts, "wires all parts; the only one that knows them all, and no simulator"},
 
-	"bench":                   {4, append([]string{"bmc/ipmi", "bmc/redfish", "sim/redfish", "client", "cluster", "conductor", "persistence/datadir", "persistence/logfile", "persistence/raftstore", "persistence/seal", "sim", "sim/agents", "sim/simcloud"}, contracts...), "measures from outside: the whole, and the parts whose cost the docs name"},
-	"bench/internal/machines": {4, []string{"node"}, "makes up the data of real servers, and knows no conductor"},
-	"bench/internal/deployed": {4, []string{"client", "conductor/certs"}, "runs conductors as processes, and knows them only by their flags and their API"},
-	"bench/internal/badday":   {4, []string{"bench/internal/slowdisk", "client", "conductor/clusterkey", "sim"}, "overloads conductors of any release, and knows them only by their flags, API and metrics"},
-	"bench/internal/slowdisk": {0, nil, "delays the syncs of any program"},
-	"bench/internal/fill":     {4, append([]string{"client", "conductor"}, contracts...), "gives a conductor's nodes that data, and measures nothing"},
+	"bench":                    {4, append([]string{"bmc/ipmi", "bmc/redfish", "sim/redfish", "client", "cluster", "conductor", "persistence/datadir", "persistence/logfile", "persistence/raftstore", "persistence/seal", "sim", "sim/agents", "sim/simcloud"}, contracts...), "measures from outside: the whole, and the parts whose cost the docs name"},
+	"bench/internal/machines":  {4, []string{"node"}, "makes up the data of real servers, and knows no conductor"},
+	"bench/internal/deployed":  {4, []string{"client", "conductor/certs"}, "runs conductors as processes, and knows them only by their flags and their API"},
+	"bench/internal/badday":    {4, []string{"bench/internal/slowdisk", "client", "conductor/clusterkey", "sim"}, "overloads conductors of any release, and knows them only by their flags, API and metrics"},
+	"bench/internal/firsthour": {4, []string{"client", "sim"}, "knows a conductor of any release only by its commands, API and metrics"},
+	"bench/internal/slowdisk":  {0, nil, "delays the syncs of any program"},
+	"bench/internal/fill":      {4, append([]string{"client", "conductor"}, contracts...), "gives a conductor's nodes that data, and measures nothing"},
 
 	"cmd/ferrite/internal/sdnotify": {0, nil, "reports readiness to systemd"},
 	"cmd/ferrite/internal/ui":       {5, nil, "output and progress know nothing of the API"},

@@ -14,6 +14,7 @@ bin/ferrite() {
     ferrite "$@" --rounds 1 --bmcs 100 --for 200ms "${watchers[@]}"
     ;;
   bad-day) ferrite "$@" --bmcs 100 --clients 100 --for 4s --sync 20ms ;;
+  first-hour) ferrite "$@" --rounds 1 --bmcs 100 --calm 1s ;;
   console) ferrite "$@" --rounds 1 --bmcs 100 --consoles 10 --viewers 5 --for 1s ;;
   takeover) ferrite "$@" --rounds 1 --bmcs 100 --interval 2s ;;
   sync) ferrite "$@" --rounds 1 --bmcs 30 --interval 1s --paced-interval 1s --paced-for 1s ;;
