@@ -22,9 +22,7 @@ func (r *Report) Markdown() string {
 		fmt.Fprintln(&b, c.text(r.BMCs))
 	}
 	fmt.Fprintf(&b, "%s; %s; load %s as it began; %s. Made by `%s`.\n\n", r.Machine, r.versions(), r.Load, r.Date, r.Command)
-	for _, rows := range r.tables() {
-		table(&b, rows)
-	}
+	r.writeResults(&b)
 	if len(r.Ratios) > 0 {
 		fmt.Fprintf(&b, "| ratio | figure | median | min-max |\n|---|---|---|---|\n")
 		for _, q := range r.Ratios {
@@ -45,6 +43,21 @@ func (r *Report) Markdown() string {
 		fmt.Fprintf(&b, "\n%s\n", n)
 	}
 	return b.String()
+}
+
+// writeResults writes the rows in the form that suits the bench.
+func (r *Report) writeResults(b *strings.Builder) {
+	if r.Bench == ironicBench {
+		r.sideBySide(b)
+		return
+	}
+	for _, rows := range r.tables() {
+		if strings.HasPrefix(r.Bench, "sync") {
+			fullTables(b, rows)
+		} else {
+			table(b, rows)
+		}
+	}
 }
 
 // figures returns the names of a row's figures.
@@ -73,55 +86,6 @@ next:
 		out = append(out, []*Row{x})
 	}
 	return out
-}
-
-// table has a column for each figure that any row has.
-func table(b *strings.Builder, rows []*Row) {
-	var columns []string
-	for _, x := range rows {
-		for _, f := range x.figures() {
-			if !slices.Contains(columns, f) {
-				columns = append(columns, f)
-			}
-		}
-	}
-	rss := slices.ContainsFunc(rows, func(x *Row) bool { return x.RSS != nil })
-	allocs := slices.ContainsFunc(rows, func(x *Row) bool { return x.Allocs != nil })
-	notes := slices.ContainsFunc(rows, func(x *Row) bool { return x.Note != "" })
-	head := append([]string{""}, columns...)
-	for _, more := range []struct {
-		is   bool
-		name string
-	}{{rss, "rss_anon_mb"}, {allocs, "allocs_per_node"}, {notes, ""}} {
-		if more.is {
-			head = append(head, more.name)
-		}
-	}
-	fmt.Fprintf(b, "| %s |\n|%s\n", strings.Join(head, " | "), strings.Repeat("---|", len(head)))
-	for _, x := range rows {
-		cells := []string{x.Name}
-		for _, c := range columns {
-			s, ok := x.figure(c)
-			cells = append(cells, cell(s, ok))
-		}
-		if rss {
-			cells = append(cells, "")
-			if x.RSS != nil {
-				cells[len(cells)-1] = digits(float64(*x.RSS) / 1e6)
-			}
-		}
-		if allocs {
-			cells = append(cells, "")
-			if x.Allocs != nil {
-				cells[len(cells)-1] = fmt.Sprintf("%.3f", *x.Allocs)
-			}
-		}
-		if notes {
-			cells = append(cells, x.Note)
-		}
-		fmt.Fprintf(b, "| %s |\n", strings.Join(cells, " | "))
-	}
-	fmt.Fprintln(b)
 }
 
 func cell(s Spread, ok bool) string {

@@ -207,6 +207,7 @@ var house = map[string]place{
 
 	"bench":                    {4, append([]string{"bmc/ipmi", "bmc/redfish", "sim/redfish", "client", "cluster", "conductor", "persistence/datadir", "persistence/logfile", "persistence/raftstore", "persistence/seal", "sim", "sim/agents", "sim/simcloud"}, contracts...), "measures from outside: the whole, and the parts whose cost the docs name"},
 	"bench/internal/machines":  {4, []string{"node"}, "makes up the data of real servers, and knows no conductor"},
+	"bench/internal/outside":   {4, []string{"client", "conductor/clusterkey", "node", "sim", "sim/redfish"}, "measures any service with Ironic's API, through that API and at simulated BMCs"},
 	"bench/internal/deployed":  {4, []string{"client", "conductor/certs"}, "runs conductors as processes, and knows them only by their flags and their API"},
 	"bench/internal/badday":    {4, []string{"bench/internal/slowdisk", "client", "conductor/clusterkey", "sim"}, "overloads conductors of any release, and knows them only by their flags, API and metrics"},
 	"bench/internal/firsthour": {4, []string{"client", "sim"}, "knows a conductor of any release only by its commands, API and metrics"},

@@ -29,7 +29,8 @@ prints a Markdown table, or JSON with -o json. --out saves it with JSON, a file 
 takeover time, and the cost of a node in large and small fleets. With both flags, only a run that passes replaces the saved
 one. A worse run is saved as "-worse", an incomplete one as "-part".`,
 		"  ferrite bench sync --bmcs 1000 --only rounds\n  ferrite bench all --out bench/results",
-		newSync(env), newGrowth(env), newAPI(env), newCommit(env), newTakeover(env), newConsole(env), newDeploy(env), newWeight(env), newBadDay(env), newFirstHour(env), newScale(), newAll(env), newWorker())
+		newSync(env), newGrowth(env), newAPI(env), newCommit(env), newTakeover(env), newConsole(env), newDeploy(env),
+		newIronic(env), newWeight(env), newBadDay(env), newFirstHour(env), newScale(), newAll(env), newWorker())
 }
 
 func newSync(env *cmdutil.Env) *cobra.Command {

@@ -35,6 +35,7 @@ type benchFlags struct {
 	keepData     bool   // the data folders stay after the run
 	driveKB      *int   // nil = the bench has no config drives
 	output       string
+	part         string // the report of the turns that a long bench has finished; "" = none
 
 	summary func(*bench.Report) string // what follows the tables; nil = nothing
 }
@@ -150,6 +151,15 @@ func (f *benchFlags) run(c *cobra.Command, what string, bmcs int, work func(ctx 
 	r, err := work(c.Context(), place{self, dir}, p)
 	if end(); f.keepData {
 		fmt.Fprintln(c.ErrOrStderr(), "the data folders are in", dir)
+	}
+	if err != nil && f.part != "" {
+		fmt.Fprintln(c.ErrOrStderr(), "the finished turns are in", f.part)
+	}
+	if errors.Is(err, bench.ErrNodesRemain) { // matters even after an interruption
+		return fmt.Errorf("bench %s: %w", what, err)
+	}
+	if c.Context().Err() != nil && f.part != "" {
+		return fmt.Errorf("bench %s: interrupted", what)
 	}
 	if c.Context().Err() != nil { // interrupted: ignore the result
 		return fmt.Errorf("bench %s: interrupted; nothing of this run is kept", what)

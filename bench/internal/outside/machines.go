@@ -1,0 +1,106 @@
+// Copyright 2026 The Ferrite Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package outside
+
+import (
+	"context"
+	"fmt"
+	"net/http"
+	"strings"
+	"sync/atomic"
+	"time"
+
+	"github.com/google/uuid"
+
+	"ferrite/client"
+	"ferrite/sim"
+	"ferrite/sim/redfish"
+)
+
+// Protocol is how the BMCs are reached. Its value is the name of the driver.
+type Protocol string
+
+// The protocols.
+const (
+	IPMI    Protocol = "ipmi"
+	Redfish Protocol = "redfish"
+)
+
+// Delay is how long a BMC takes for an IPMI packet or a Redfish request.
+func (p Protocol) Delay() time.Duration {
+	if p == Redfish {
+		return 100 * time.Millisecond
+	}
+	return 10 * time.Millisecond
+}
+
+const namePrefix = "ferrite-bench-"
+
+// machines are simulated in this process. Each BMC has its own address, because Ironic spaces its commands by address.
+type machines struct {
+	*sim.Fleet
+	nodes []client.NewNode
+	gets  []atomic.Uint64 // of each machine's Redfish system
+}
+
+// startMachines simulates machines that are off, until ctx ends.
+func startMachines(ctx context.Context, protocol Protocol, count int) (*machines, error) {
+	cfg := sim.Defaults()
+	cfg.BMCs = count
+	cfg.Listen = "0.0.0.0:0"
+	cfg.Latency = protocol.Delay()
+
+	fleet, err := sim.New(cfg)
+	if err != nil {
+		return nil, err
+	}
+	go func() { _ = fleet.Run(ctx) }() // a failure shows as silent BMCs
+
+	m := &machines{Fleet: fleet, gets: make([]atomic.Uint64, count)}
+	for i, n := range fleet.Nodes() {
+		m.nodes = append(m.nodes, client.NewNode{
+			UUID: uuid.NewString(), Name: fmt.Sprint(namePrefix, i), Driver: string(protocol), DriverInfo: n.DriverInfo,
+			Fields: map[string]any{"network_interface": "noop"},
+		})
+	}
+
+	if protocol == Redfish {
+		return m, m.serveRedfish(ctx)
+	}
+	return m, nil
+}
+
+func (m *machines) serveRedfish(ctx context.Context) error {
+	server, err := redfish.New(redfish.Config{Listen: ":0", Vendor: "hpe"}, m.Fleet)
+	if err != nil {
+		return err
+	}
+	go func() { _ = server.Run(ctx) }() // a failure shows as silent BMCs
+
+	for i := range m.nodes {
+		system := server.BMC(i).SystemPath()
+		m.nodes[i].DriverInfo = server.DriverInfo(i)
+		m.nodes[i].DriverInfo["redfish_system_id"] = system // saves Ironic a search for each reading
+
+		server.BMC(i).SetMishaps(func(method, path string) redfish.Mishap {
+			if method == http.MethodGet && strings.TrimSuffix(path, "/") == system {
+				m.gets[i].Add(1)
+			}
+			return ""
+		})
+	}
+	return nil
+}
+
+// queries counts how often a BMC was asked for its power state.
+func (m *machines) queries(i int) uint64 { return m.BMC(i).Polls() + m.gets[i].Load() }
+
+func (m *machines) allOn() error {
+	for i, n := range m.nodes {
+		if !m.BMC(i).Power() {
+			return fmt.Errorf("the machine of %s is still off", n.Name)
+		}
+	}
+	return nil
+}
