@@ -78,6 +78,7 @@ func (c IronicConfig) method() []string {
 			outside.Clients, outside.IPMI.Delay(), outside.Redfish.Delay(), c.Interval, outside.Changes),
 		"The largest fleets are computed. A peer's is the rate of its fastest sweep, kept up for a whole interval; that is too low if it paces its sweep. " +
 			"Ferrite's is the first limit that the costs of its large turn would reach, as in `ferrite bench sync`.",
+		"The time to notice a change favors Ferrite, which reads a machine more often just after switching it. In a settled fleet, expect half an interval of both.",
 	}
 	if c.Endpoint != "" {
 		return notes

@@ -159,7 +159,7 @@ func (p ironicProcess) startServices(ctx context.Context, s *Service) error {
 	}
 	s.url = fmt.Sprintf("http://%s:%d", p.Host, p.Port)
 	s.restores = s.loggedRestores
-	s.victim = "127.0.0.2" // of three conductors, its share of the hash ring is the closest to a third
+	s.victim = "127.0.0.2" // not the third, to which the hash ring gives nearly half of the nodes
 
 	for i := range p.Conductors {
 		p.Host = fmt.Sprint("127.0.0.", i+2)

@@ -5,6 +5,7 @@ package outside
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"maps"
 	"net"
@@ -51,7 +52,7 @@ func Running(endpoint string, pids []int) (*Service, error) {
 	u, err := url.Parse(endpoint)
 	isPlainHTTP := err == nil && u.Scheme == "http" && u.User == nil
 	if !isPlainHTTP || !isLoopback(u.Hostname()) {
-		return nil, fmt.Errorf("the endpoint is %q: wanted a loopback address without a login, like http://127.0.0.1:6385", u.Redacted())
+		return nil, errors.New("the endpoint is refused: wanted a loopback address without a login, like http://127.0.0.1:6385")
 	}
 
 	for _, pid := range pids {

@@ -20,6 +20,7 @@ import (
 
 	"ferrite/client"
 	"ferrite/internal/launch"
+	"ferrite/internal/testwait"
 )
 
 // syncAgainst runs a turn with a handler as the service.
@@ -100,7 +101,7 @@ func shell(t *testing.T, script string) *Service {
 	require.NoError(t, err)
 	t.Cleanup(s.Stop)
 
-	require.Eventually(t, func() bool { return s.countInLogs("finished") == 1 }, time.Minute, time.Millisecond)
+	testwait.Until(t, "the script has finished", func() bool { return s.countInLogs("finished") == 1 })
 	return s
 }
 

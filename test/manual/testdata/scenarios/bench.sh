@@ -31,6 +31,7 @@ make() {
   eval "$recipe"
 }
 @run PERFORMANCE.md
+@skip make bench-ironic => it installs packages, and waits minutes for the timers of Ironic
 # These have only saved results, or are named beside them.
 bin/ferrite bench growth
 bin/ferrite bench commit
