@@ -80,7 +80,7 @@ func (h firstHour) turn(ctx context.Context, round int, name, binary string) err
 		return err
 	}
 	if !h.KeepData {
-		defer os.RemoveAll(dir)
+		defer func() { _ = os.RemoveAll(dir) }() // the caller removes what is left
 	}
 
 	result, err := firsthour.Run(ctx, firsthour.Config{
