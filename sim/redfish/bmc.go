@@ -31,6 +31,8 @@ type BMC struct {
 	subscribed atomic.Bool
 	wire       wire
 
+	staleConsole atomic.Bool // an SSH session that has broken still has the console
+
 	mu          turn // guards below; taken before the machine's lock
 	fault       Fault
 	updates     Updates
@@ -83,6 +85,8 @@ type Stats struct {
 	Uploads        int      `json:"uploads"`   // that have begun, whatever became of them
 	Destroyed      bool     `json:"destroyed"` // the machine lost its power, or the BMC restarted, while flash was written
 	Log            []string `json:"log"`       // the last 64 of those: method, path and body
+
+	ShellInput string `json:"shell_input,omitempty"` // the last 1,024 bytes that its own shell has got over SSH
 }
 
 // Stats reads the counters.

@@ -107,6 +107,15 @@ const (
 	UnlinkedSD   Fault = "unlinked-sd"
 	KeepsCD      Fault = "keeps-cd"
 
+	// BMCs whose consoles are hard to reach over SSH.
+	SecondHostKey Fault = "second-host-key"
+	BreaksLogin   Fault = "breaks-login"
+	ShellSlow     Fault = "shell-slow"
+	ShellRefuses  Fault = "shell-refuses"
+	ShellEnds     Fault = "shell-ends"
+	ShellStale    Fault = "shell-stale"
+	ShellOther    Fault = "shell-other"
+
 	// BMCs whose event logs are hard to follow.
 	LogByTime    Fault = "log-by-time"
 	LogInPlace   Fault = "log-in-place"
@@ -133,6 +142,13 @@ var faults = map[Fault]string{
 	Gzip:             "compresses its answers unasked",
 	Redirects:        "redirects each GET to the path with a final slash",
 	NewHostKey:       "has another SSH host key",
+	SecondHostKey:    "has a second SSH host key, of a type that clients prefer",
+	BreaksLogin:      "closes an SSH connection when it gets the password",
+	ShellSlow:        "has a shell that takes 15 s to attach the console",
+	ShellRefuses:     "has a shell that takes 3 s to refuse the console",
+	ShellEnds:        "returns from the console to its shell after 10 s",
+	ShellStale:       "breaks a console's SSH connection after 10 s, and keeps the console for it",
+	ShellOther:       "has the shell of an older iDRAC with the quit key Ctrl-], or of a newer XClarity",
 	RefusesSSH:       "refuses every login over SSH",
 	NewCertificate:   "shows another certificate on each connection, and closes it after one answer",
 	ForgetsSessions:  "forgets a session after one request",

@@ -4,26 +4,17 @@
 package redfish
 
 import (
-	"bufio"
-	"bytes"
 	"context"
+	"crypto/ecdsa"
 	"crypto/ed25519"
+	"crypto/elliptic"
 	"crypto/sha256"
 	"errors"
 	"fmt"
 	"net"
-	"strings"
 
 	"golang.org/x/crypto/ssh"
 )
-
-// shells are the vendors' command lines. Without one, the login is the console.
-var shells = map[string]struct{ prompt, command, escape string }{
-	"dell":       {"racadm>>", "connect com2", "\x1c"},
-	"hpe":        {"</>hpiLO-> ", "vsp", "\x1b("},
-	"lenovo":     {"system> ", "console 1", "\x1b("},
-	"supermicro": {"-> ", "cd system1/sol1; start", "\r\x1bT"},
-}
 
 // sshService is SerialConsole.SSH of the system.
 func (b *BMC) sshService() object {
@@ -45,10 +36,13 @@ func (s *Server) serveSSH() {
 	}
 }
 
-func (b *BMC) sshConfig() *ssh.ServerConfig {
+func (b *BMC) sshConfig(conn net.Conn) *ssh.ServerConfig {
 	cfg := &ssh.ServerConfig{PasswordCallback: func(c ssh.ConnMetadata, password []byte) (*ssh.Permissions, error) {
 		b.mu.Lock()
 		defer b.mu.Unlock()
+		if b.fault == BreaksLogin {
+			conn.Close()
+		}
 		if b.fault == RefusesSSH {
 			password = nil
 		}
@@ -63,6 +57,13 @@ func (b *BMC) sshConfig() *ssh.ServerConfig {
 	seed := sha256.Sum256(fmt.Append(nil, b.peer(), b.fault == NewHostKey))
 	key, _ := ssh.NewSignerFromKey(ed25519.NewKeyFromSeed(seed[:])) // the library knows the type
 	cfg.AddHostKey(key)
+
+	if b.fault == SecondHostKey {
+		seed[0] = 1 // so it is below the curve's order
+		private, _ := ecdsa.ParseRawPrivateKey(elliptic.P256(), seed[:])
+		key, _ = ssh.NewSignerFromKey(private)
+		cfg.AddHostKey(key)
+	}
 	return cfg
 }
 
@@ -80,7 +81,7 @@ func (b *BMC) answerSSH(ctx context.Context, conn net.Conn) {
 			_ = r.Reply(r.Type != "exec", nil)
 		}
 	}
-	_, channels, requests, err := ssh.NewServerConn(conn, b.sshConfig())
+	_, channels, requests, err := ssh.NewServerConn(conn, b.sshConfig(conn))
 	if err != nil {
 		return
 	}
@@ -89,53 +90,7 @@ func (b *BMC) answerSSH(ctx context.Context, conn net.Conn) {
 	if wanted, open := <-channels; open {
 		if session, requests, err := wanted.Accept(); err == nil {
 			go grant(requests)
-			b.runShell(session)
+			b.serveSession(ctx, session)
 		}
-	}
-}
-
-func (b *BMC) runShell(session ssh.Channel) {
-	keys := bufio.NewReader(session)
-	shell, exists := shells[b.name]
-	if !exists {
-		b.runConsole(session, keys, "")
-		return
-	}
-
-	for {
-		fmt.Fprint(session, "\r\n", shell.prompt)
-		line, err := keys.ReadSlice('\r')
-		if err != nil {
-			return
-		}
-		fmt.Fprintf(session, "%s\n", line)
-		if strings.TrimSpace(string(line)) == shell.command {
-			b.runConsole(session, keys, shell.escape)
-		}
-	}
-}
-
-// runConsole joins a session to the machine, until it ends or types the escape. The newest session gets the output.
-func (b *BMC) runConsole(session ssh.Channel, keys *bufio.Reader, escape string) {
-	output := make(chan []byte, 256)
-	b.machine.Tap(func(text []byte) {
-		if len(output) < cap(output)-1 { // one place stays free for the end
-			output <- bytes.Clone(text)
-		}
-	})
-	defer func() { output <- nil }()
-	go func() {
-		for text := <-output; text != nil; text = <-output {
-			_, _ = session.Write(text) // the reader notices the end
-		}
-	}()
-
-	var recent []byte
-	for key, err := keys.ReadByte(); err == nil; key, err = keys.ReadByte() {
-		recent = last(append(recent, key), len(escape))
-		if escape != "" && string(recent) == escape {
-			return
-		}
-		b.machine.Type([]byte{key})
 	}
 }
