@@ -41,6 +41,7 @@ type machine struct {
 	leftAlone    bool
 	givenUp      bool // the power sync has put it into maintenance
 	refused      bool
+	consoleLost  uint32 // the Unix time since which its serial line is down; 0 = it is not
 	inventory    health.Edition
 	concerns     *concerns
 
@@ -52,6 +53,7 @@ type machine struct {
 	hasFaults    bool // of its parts, so they are read in each turn
 	hasEntries   bool // that are problems, so the logs are read in whole: a mark may end them
 	hasSilence   bool
+	listsConsole bool
 	expiry       string // the notice of its certificate
 	listed       *concerns
 
@@ -116,6 +118,7 @@ func (m *machine) readNode(n *node.Node, bmc string, examinable bool, now time.T
 	}
 	m.bmc, m.examinable, m.leftAlone, m.inventory = bmc, examinable, leftAlone, editionOf(n)
 	m.givenUp, m.refused = n.Maintenance && n.Fault == node.FaultPower, n.Refused != nil
+	m.readConsole(n, now)
 }
 
 func (m *machine) readRecord(r health.Record) {
@@ -125,6 +128,7 @@ func (m *machine) readRecord(r health.Record) {
 	awaitsWitness := func(p health.Problem) bool { return p.IsOpen() && p.Witness != "" }
 	m.hasFaults = m.hasFaults || slices.ContainsFunc(r.Problems, awaitsWitness)
 	m.listed = concernsIn(r)
+	m.listsConsole = r.Has(health.FromConsole)
 	m.spotless = r.Spotless(m.bmc)
 	if r.Counted == m.inventory { // by an earlier owner
 		m.readInventory = m.inventory

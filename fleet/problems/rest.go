@@ -21,13 +21,13 @@ type rest struct {
 	machine *machine
 }
 
-// restsUntil returns when a machine without a visit that is due must be looked at again. It lists each time that noteContact, visitDue
-// and noteSigns compare with the clock.
+// restsUntil returns when a machine without a visit that is due must be looked at again. It lists each time that noteContact, visitDue,
+// noteConsole and noteSigns compare with the clock.
 func (m *machine) restsUntil(asks bool, now time.Time, at pace) time.Time {
 	unfinished := m.visiting || len(m.looks) > 0
 	watchesContact, watchesSigns := m.hasSilence || !m.silentSince.IsZero(), !m.waitsSince.IsZero()
 	switch settling := m.seen.Due(health.FromParts, health.FromSigns); {
-	case unfinished, watchesContact, watchesSigns:
+	case unfinished, watchesContact, watchesSigns, m.watchesConsole():
 		return now
 	case now.Before(m.notBefore):
 		return m.notBefore

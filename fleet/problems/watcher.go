@@ -37,7 +37,8 @@ type Watcher struct {
 	Place    func(*node.Node) visits.Visit // says where a node's BMC is
 	Logger   *slog.Logger
 
-	Intruders func() map[string][]*node.Node // by UUID, the other nodes that have reached a node's machine; it may be nil
+	Intruders     func() map[string][]*node.Node // by UUID, the other nodes that have reached a node's machine; it may be nil
+	ListsConsoles func() bool                    // whether a console that stays down is a problem; nil = it is not
 
 	LogReads, PartReads, Failures atomic.Uint64 // since the start
 
@@ -83,6 +84,7 @@ func (w *Watcher) Run(ctx context.Context) error {
 func (w *Watcher) plan(now time.Time) (pending []*node.Node) {
 	w.pulses = w.Pulses(w.pulses[:0])
 	w.urgent, w.routine = nil, make([]visits.Visit, 0, len(w.routine))
+	listsConsoles := w.ListsConsoles != nil && w.ListsConsoles()
 	firsts := w.pace.firstsPerTick
 	busy := w.logIsBusy()
 	w.mu.Lock()
@@ -115,6 +117,9 @@ func (w *Watcher) plan(now time.Time) (pending []*node.Node) {
 			w.enqueue(v, why, now)
 		}
 		m.noteExpiry(p, now)
+		if listsConsoles {
+			m.noteConsole(now, w.pace)
+		}
 		if m.noteSigns(p, now, w.pace); why == notDue {
 			r.until = m.restsUntil(v.asks, now, w.pace).Sub(w.began)
 		}

@@ -42,8 +42,11 @@ var GaveUpNotes = Feature{Name: "clearing the error of a power failure without a
 // OneReason ends a part of a maintenance. A member of 0.7.0 would end all of it.
 var OneReason = Feature{Name: "ending one of a node's reasons for maintenance", Needs: V6}
 
+// ConsoleProblems stores a problem for a console that stays down. A member of 0.7.0 would never end it.
+var ConsoleProblems = Feature{Name: "listing a console that stays down as a problem", Needs: V6}
+
 // features are those that need more than the Floor.
-var features = []Feature{GaveUpNotes, OneReason}
+var features = []Feature{GaveUpNotes, OneReason, ConsoleProblems}
 
 // Has reports whether a cluster of this version may use a feature.
 func (v Version) Has(f Feature) bool { return v >= f.Needs }

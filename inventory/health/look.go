@@ -25,6 +25,8 @@ type Look struct {
 
 	StayedOff *bool    // as the node's record says
 	Unerased  *[]Fault // likewise
+
+	ConsoleDown *bool // its line has stayed closed
 }
 
 // Uneventful reports whether the look has only found that there is nothing new in the event logs of the last position. Such a look leaves
@@ -123,6 +125,9 @@ func (r Record) After(l Look, seen Sightings, settle time.Duration) (Record, boo
 	}
 	if l.StayedOff != nil {
 		t.replace(FromOutage, stayedOffFaults(*l.StayedOff))
+	}
+	if l.ConsoleDown != nil {
+		t.replace(FromConsole, consoleFaults(*l.ConsoleDown))
 	}
 	if r.Problems = t.result(); bytes.Equal(r.Encode(), before.Encode()) {
 		return before, false

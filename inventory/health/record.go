@@ -26,6 +26,7 @@ const (
 	FromRamdisk   Source = "ramdisk"
 	FromCleaning  Source = "cleaning"
 	FromOutage    Source = "power failure"
+	FromConsole   Source = "console"
 )
 
 // Problem is a fault of one part over time.

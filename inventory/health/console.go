@@ -1,0 +1,17 @@
+// Copyright 2026 The Ferrite Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package health
+
+import "ferrite/node"
+
+// consoleFaults returns the faults of the source FromConsole. The text is fixed, because each attempt may fail in other words.
+func consoleFaults(isDown bool) []Fault {
+	if !isDown {
+		return nil
+	}
+	return []Fault{{
+		ID: "down", Kind: BMC, Condition: "serial console is down", Severity: node.HealthWarning,
+		Text: `Nothing is recorded. "ferrite console NODE" says why. Mend that, or disable the console.`,
+	}}
+}
