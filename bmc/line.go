@@ -70,6 +70,8 @@ const (
 	LineTaken
 	// LineLost says that the line has ended and may be opened again. It is the last call of the sink.
 	LineLost
+	// LineNote has a Reason for the viewers. The line stays open, and a GuardedLine may answer differently from now on.
+	LineNote
 )
 
 // LineEvent is something other than output that happened on a line.
@@ -79,6 +81,8 @@ type LineEvent struct {
 	Reason string
 	// Unconfirmed is how many written bytes may not have reached the machine (LineTaken, LineLost). They are not sent again.
 	Unconfirmed int
+	// MayLinger says that the BMC may still keep the console for the lost session, so the next opening needs force (LineLost).
+	MayLinger bool
 }
 
 // ErrLineTaken says that another session of the BMC has the serial line.

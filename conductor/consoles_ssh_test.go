@@ -80,7 +80,7 @@ func (r *sshRig) view(u consoleUser) *client.Console {
 
 func TestSSHViewersCannotPutAnEscapeTogether(t *testing.T) { // S23
 	const keys = "a\x1c\x1b((b\r\x1bTc"
-	for vendor, dropped := range map[string]string{"dell": "\x1c", "hpe": "((", "lenovo": "((", "supermicro": "T", "ami": ""} {
+	for vendor, dropped := range map[string]string{"dell": "\x1c", "hpe": "((", "supermicro": "T", "ami": ""} {
 		t.Run(vendor, func(t *testing.T) {
 			onSSHRig(t, vendor, func(t *testing.T, r *sshRig) {
 				r.enable("n1")

@@ -215,7 +215,11 @@ func (k *sink) Event(e bmc.LineEvent) {
 		k.taken = true
 		h.mark("the line was taken: %s", text)
 		h.setState(stream.Taken, e.Reason)
+	case bmc.LineNote:
+		h.mark("%s", text)
+		h.statusChanged()
 	case bmc.LineLost:
+		h.force = h.force || e.MayLinger
 		h.s.losses.Add(1)
 		h.mark("the line is down: %s", text)
 		h.drop(stream.Down, e.Reason)

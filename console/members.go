@@ -74,8 +74,18 @@ func (h *hub) status(mode stream.Mode, offset uint64) stream.Event {
 		shown[i] = h.members[i].Participant
 	}
 	return stream.Event{Type: stream.StatusEvent, Position: h.position(offset), Status: &stream.Status{
-		State: h.state, Reason: h.reason, Conductor: h.s.cfg.Name, Mode: mode, Viewers: shown, ViewerCount: len(h.members),
+		State: h.state, Reason: h.shownReason(), Conductor: h.s.cfg.Name, Mode: mode, Viewers: shown, ViewerCount: len(h.members),
 	}}
+}
+
+// shownReason says why the line is not open, or why nobody can type on it. It needs h.mu.
+func (h *hub) shownReason() string {
+	if line, guarded := h.line.(bmc.GuardedLine); guarded {
+		if err := line.Refuses(true); err != nil {
+			return err.Error()
+		}
+	}
+	return h.reason
 }
 
 // execute runs a viewer's command. The viewer's conductor has checked the right to write.

@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"ferrite/bmc"
+	"ferrite/bmc/internal/shells"
 	"ferrite/bmc/redfish/engine"
 	"ferrite/bmc/redfish/kvm"
 	"ferrite/internal/config"
@@ -46,7 +47,8 @@ type Config struct {
 	Shares  Shares
 	Witness bmc.Witness // nil = any machine will do
 
-	SSHWitness bmc.SSHWitness // nil = no console opens over SSH
+	SSHWitness    bmc.SSHWitness // nil = no console opens over SSH
+	SSHShellsFile string         `setting:"redfish.ssh_shells_file"`
 }
 
 const defaultPause = 3 * time.Second
@@ -66,6 +68,9 @@ func (c Config) Validate() error {
 	}
 	if _, err := os.Stat(c.VerifyCA); c.VerifyCA != "" && err != nil {
 		return fmt.Errorf("redfish.verify_ca: wanted a file or directory of PEM certificates: %w", err)
+	}
+	if _, err := shells.Read(c.SSHShellsFile); err != nil {
+		return err
 	}
 	return c.Shares.validate()
 }

@@ -16,7 +16,12 @@ import (
 	"ferrite/node"
 )
 
-const sshName = "redfish-ssh"
+const (
+	sshName     = "redfish-ssh"
+	maxHostKeys = 6 // that one opening asks for
+)
+
+var errOtherHostKey = errors.New("the BMC's SSH host key has changed")
 
 var sshSkills = node.Skills{Kinds: []string{"console"}, SSH: true, OperatorKeys: []string{node.AcceptHostKey}}
 
@@ -61,15 +66,33 @@ func openSSH(m *machine, p bmc.Permit, sink bmc.LineSink, force bool) (bmc.Line,
 		return nil, err
 	}
 
+	// An update may add a key of a type that the library prefers, so the remembered one is sought among the others.
+	var tried sshline.KeyTypes
+	var changed error
+	for range maxHostKeys {
+		line, err := connectSSH(m, port, way, &tried, func(l *sshline.Line) error { return l.Attach(m.ctx, way, p, sink, force) })
+		switch {
+		case errors.Is(err, errOtherHostKey):
+			changed = cmp.Or(changed, err)
+		case errors.Is(err, sshline.ErrNoOtherKey):
+			return nil, cmp.Or(changed, err)
+		default:
+			return line, err
+		}
+	}
+	return nil, changed
+}
+
+func connectSSH(m *machine, port uint16, way sshline.Way, tried *sshline.KeyTypes, attach func(*sshline.Line) error) (bmc.Line, error) {
 	conn, err := m.client.DialSide(m.ctx, m.by, port)
 	if err != nil {
 		return nil, fmt.Errorf("%w: check that SSH is enabled on the BMC, and passes the firewall", err)
 	}
 	defer context.AfterFunc(m.ctx, func() { _ = conn.Close() })()
 
-	line, err := logInOverSSH(m, conn, !way.Direct)
+	line, err := logInOverSSH(m, conn, tried, !way.Direct)
 	if err == nil {
-		err = line.Attach(m.ctx, way, p, sink, force)
+		err = attach(line)
 	}
 	if err != nil {
 		_ = conn.Close()
@@ -79,7 +102,7 @@ func openSSH(m *machine, p bmc.Permit, sink bmc.LineSink, force bool) (bmc.Line,
 }
 
 // logInOverSSH sends the password only to the committed host key, and only within the BMC's budget of refusals.
-func logInOverSSH(m *machine, conn net.Conn, hasShell bool) (*sshline.Line, error) {
+func logInOverSSH(m *machine, conn net.Conn, tried *sshline.KeyTypes, hasShell bool) (*sshline.Line, error) {
 	n := m.node
 	seen := node.SSHSeen{Shell: hasShell, Refused: cmp.Or(n.SSH, &node.SSHConsole{}).Refused}
 	by := engine.Caller{Refused: seen.Refused}
@@ -88,16 +111,16 @@ func logInOverSSH(m *machine, conn net.Conn, hasShell bool) (*sshline.Line, erro
 	}
 
 	var end func(accepted, refused bool) *node.Refusal
-	line, err := sshline.Login(m.ctx, conn, m.User, m.Password, func(hostKey string) error {
+	line, err := sshline.Login(m.ctx, conn, m.User, m.Password, tried, func(hostKey string) error {
 		seen.HostKey = hostKey
 		known, err := m.cfg.SSHWitness(m.ctx, n, seen)
 		if err != nil {
 			return err
 		}
 		if known.HostKey != hostKey {
-			return fmt.Errorf("the BMC's SSH host key has changed from %s to %s, so it got no password. "+
-				`If the BMC was reset, run "ferrite node accept %s --host-key %[2]s"`,
-				known.HostKey, hostKey, cmp.Or(n.Name, n.UUID))
+			return fmt.Errorf("%w from %s to %s, so it got no password. "+
+				`If the BMC was reset, run "ferrite node accept %s --host-key %[3]s"`,
+				errOtherHostKey, known.HostKey, hostKey, cmp.Or(n.Name, n.UUID))
 		}
 		end, err = m.client.BeginSideLogin(m.ctx, by)
 		return err

@@ -34,6 +34,7 @@ var fileNames = map[string]string{
 	"keystone_authtoken.cafile":       "keystone-ca.pem",
 	"agent.api_ca_file":               "agent-ca.pem",
 	"webserver_verify_ca":             "webserver-ca.pem",
+	"redfish.ssh_shells_file":         "ssh-shells.yaml",
 	"oci.verify_ca":                   "registry-ca.pem",
 	"oci.authentication_config":       "registry-logins.json",
 	"nova.cafile":                     "nova-ca.pem",

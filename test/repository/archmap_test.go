@@ -75,11 +75,12 @@ var house = map[string]place{
 	"bmc/internal/controller": {1, nil, "which requests a BMC gets at once; it knows no protocol"},
 	"bmc/internal/lockout":    {1, []string{"bmc", "node"}, "one policy for refused logins, without a clock or a protocol"},
 	"bmc/internal/sshline":    {1, []string{"bmc"}, "a serial line over SSH; it knows no node and no vendor"},
+	"bmc/internal/shells":     {1, []string{"bmc/internal/sshline"}, "the vendors' command lines, as data"},
 	"bmc/ipmi":                {1, append([]string{"bmc", "bmc/ipmi/engine", "bmc/ipmi/rmcp"}, rules...), "a driver knows the contract, no other driver; what a machine is asked"},
 	"bmc/ipmi/engine":         {1, append([]string{"bmc", "bmc/internal/hostnames", "bmc/internal/lockout", "bmc/ipmi/rmcp", "bmc/ipmi/sol"}, rules...), "sessions, queues and pacing; it knows places and logins, and no driver_info"},
 	"bmc/ipmi/rmcp":           {1, []string{"bmc"}, "bytes of packets and handshakes, and the contract's words for a refusal"},
 	"bmc/ipmi/sol":            {1, []string{"bmc", "bmc/ipmi/rmcp"}, "Serial over LAN without sockets or a clock, so that a model can drive it"},
-	"bmc/redfish":             {1, append([]string{"bmc", "bmc/internal/sshline", "bmc/redfish/engine", "bmc/redfish/kvm", "bmc/redfish/resource"}, rules...), "a driver knows the contract, no other driver"},
+	"bmc/redfish":             {1, append([]string{"bmc", "bmc/internal/shells", "bmc/internal/sshline", "bmc/redfish/engine", "bmc/redfish/kvm", "bmc/redfish/resource"}, rules...), "a driver knows the contract, no other driver"},
 	"bmc/redfish/engine":      {1, append([]string{"bmc", "bmc/internal/controller", "bmc/internal/hostnames", "bmc/internal/lockout", "bmc/redfish/http1", "bmc/redfish/resource", "internal/trust"}, rules...), "connections, sessions and the sweep; it knows no driver_info"},
 	"bmc/redfish/http1":       {1, nil, "bytes of requests and responses"},
 	"bmc/redfish/internal/*":  {1, append([]string{"bmc/redfish/engine", "bmc/redfish/resource"}, rules...), "they interpret what a BMC shows, and get no client or permit to change it"},
@@ -237,7 +238,7 @@ var house = map[string]place{
 // floors are folders with several packages on one layer, the lowest first: each may use those before it.
 var floors = [][]string{
 	{"bmc/internal/hostnames", "bmc/internal/lockout", "bmc/ipmi/rmcp", "bmc/ipmi/sol", "bmc/ipmi/engine", "bmc/ipmi"},
-	{"bmc/internal/controller", "bmc/internal/hostnames", "bmc/internal/lockout", "bmc/internal/sshline", "bmc/redfish/http1", "bmc/redfish/resource", "bmc/redfish/engine", "bmc/redfish/internal/*", "bmc/redfish/kvm", "bmc/redfish"},
+	{"bmc/internal/controller", "bmc/internal/hostnames", "bmc/internal/lockout", "bmc/internal/sshline", "bmc/internal/shells", "bmc/redfish/http1", "bmc/redfish/resource", "bmc/redfish/engine", "bmc/redfish/internal/*", "bmc/redfish/kvm", "bmc/redfish"},
 	{"sim", "sim/redfish", "sim/simtest"},
 	{"test/safety/internal/timeline", "test/safety/internal/laws", "test/safety/internal/world", "test/safety/internal/site", "test/safety/internal/users"},
 	{"test/safety/internal/timeline", "test/safety/internal/laws", "test/safety/internal/model", "test/safety/internal/promises", "test/safety/internal/standin", "test/safety/internal/plot"},

@@ -6,33 +6,21 @@ package sshline
 import (
 	"bytes"
 	"context"
-	"errors"
 	"fmt"
-	"io"
-	"time"
 
 	"golang.org/x/crypto/ssh"
 
 	"ferrite/bmc"
 )
 
-const (
-	// No firmware says in a common way that a console is attached, so it counts as such when the prompt stays away.
-	settleTime = 2 * time.Second
-	maxHeld    = 64 << 10 // of output in that time
-	promptTime = 10 * time.Second
-)
-
-var (
-	errEnded    = errors.New("the BMC has ended the SSH session")
-	errNoAttach = errors.New("the BMC's shell has not attached the console: enable it there, or end its other session")
-)
+// maxHeld bounds the output that waits for the line to open. Beyond it, the session ends.
+const maxHeld = 256 << 10
 
 // Attach follows the way to the console. With force it ends another session, if the shell has a command for that.
 // After an error the caller closes the connection.
 func (l *Line) Attach(ctx context.Context, way Way, p bmc.Permit, sink bmc.LineSink, force bool) error {
-	l.way, l.filter.escapes = way, way.Shell.Escapes
-	l.prompts = make(chan struct{}, 1)
+	l.way = way
+	l.arrivals = make(chan struct{}, 1)
 	if err := bmc.CheckPermit(ctx, p); err != nil {
 		return err
 	}
@@ -41,23 +29,39 @@ func (l *Line) Attach(ctx context.Context, way Way, p bmc.Permit, sink bmc.LineS
 	}
 
 	go l.read()
-	if way.Shell.Prompt != "" {
-		if err := l.enter(ctx, p, force); err != nil {
+	var shell Shell
+	if len(way.Shells) > 0 {
+		var err error
+		if shell, err = l.enter(ctx, p, force); err != nil {
 			return err
 		}
 	}
+	return l.open(shell, sink)
+}
 
+// open hands the output to the sink from now on, beginning after the command's echo.
+func (l *Line) open(shell Shell, sink bmc.LineSink) error {
 	l.delivery.Lock()
 	defer l.delivery.Unlock()
-	select {
-	case <-l.prompts:
+
+	output := l.held
+	l.held = nil
+	echo, rest, _ := bytes.Cut(output, []byte("\n"))
+	if shell.Command != "" && bytes.HasSuffix(bytes.TrimSpace(echo), []byte(shell.Command)) {
+		output = rest
+	}
+
+	l.mu.Lock()
+	l.guard = newGuard(shell, l.way.QuitKey)
+	ended := l.ended
+	l.mu.Unlock()
+	if ended {
 		return errEnded
-	default:
 	}
 
 	l.sink = sink
-	sink.Output(l.held)
-	l.held = nil
+	l.watch(output)
+	sink.Output(output)
 	go l.probe(false)
 	return nil
 }
@@ -81,7 +85,7 @@ func (l *Line) openSession() error {
 	}
 
 	request, command := "shell", []byte(nil)
-	if l.way.Command != "" && l.way.Shell.Prompt == "" {
+	if l.way.Command != "" {
 		request, command = "exec", ssh.Marshal(struct{ Command string }{l.way.Command})
 	}
 	granted, err := channel.SendRequest(request, true, command)
@@ -89,57 +93,4 @@ func (l *Line) openSession() error {
 		return fmt.Errorf("it refuses the request %q; check the rights of its account", request)
 	}
 	return err
-}
-
-// enter types the commands, each at a prompt, and waits until the last one has been echoed and stays running.
-func (l *Line) enter(ctx context.Context, p bmc.Permit, force bool) error {
-	evict := l.way.Shell.Evict
-	if force && evict != "" {
-		if err := l.command(ctx, p, evict); err != nil {
-			return err
-		}
-	}
-	if err := l.command(ctx, p, l.way.Command); err != nil {
-		return err
-	}
-
-	for settled := time.Duration(0); settled < settleTime; {
-		select {
-		case _, open := <-l.prompts:
-			if open && !force && evict != "" {
-				return bmc.ErrLineTaken
-			}
-			return errNoAttach
-		case <-time.After(settleTime / 20):
-		}
-		if settled > 0 || l.dropEcho() {
-			settled += settleTime / 20
-		}
-	}
-	return nil
-}
-
-func (l *Line) command(ctx context.Context, p bmc.Permit, text string) error {
-	select {
-	case _, open := <-l.prompts:
-		if !open {
-			return errEnded
-		}
-	case <-time.After(promptTime):
-		return fmt.Errorf("the BMC's shell has not shown the prompt %q: use another console interface", l.way.Shell.Prompt)
-	}
-
-	if err := bmc.CheckPermit(ctx, p); err != nil {
-		return err
-	}
-	_, err := io.WriteString(l.channel, text+"\r")
-	return err
-}
-
-// dropEcho removes the first line after the prompt, and reports whether that is complete.
-func (l *Line) dropEcho() (complete bool) {
-	l.delivery.Lock()
-	defer l.delivery.Unlock()
-	_, l.held, complete = bytes.Cut(l.held, []byte("\n"))
-	return complete
 }

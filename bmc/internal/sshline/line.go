@@ -4,8 +4,8 @@
 package sshline
 
 import (
-	"cmp"
 	"errors"
+	"fmt"
 	"sync"
 	"time"
 
@@ -14,63 +14,98 @@ import (
 	"ferrite/bmc"
 )
 
-// keepAlive is the time between two probes, and the time for the answer to one.
-const keepAlive = 20 * time.Second
+const (
+	keepAlive = 20 * time.Second // between two probes, and for the answer to one
+	doubtTime = 2 * time.Second  // for a line with the prompt to show that it is the machine's
 
-var errUnknownShell = errors.New("this console can only be watched, because the keys that lead to its BMC's shell " +
-	"are unknown; use the console interface ipmitool-socat to type")
+	leftConsole = "the BMC has left the console for its own shell"
+	howToType   = "to type, describe the shell in redfish.ssh_shells_file, or use the console interface ipmitool-socat"
+)
+
+var errWatchOnly = errors.New("this console can only be watched")
 
 // Line implements bmc.Line and bmc.GuardedLine, once it is attached.
 type Line struct {
-	conn    ssh.Conn
-	channel ssh.Channel
-	way     Way
-	prompts chan struct{} // signals a prompt before the line is attached; closed when the session has ended
+	conn     ssh.Conn
+	channel  ssh.Channel
+	way      Way
+	arrivals chan struct{} // signals output before the line is attached; closed when the session has ended
 
 	delivery sync.Mutex   // orders the calls of the sink, and guards these two
-	sink     bmc.LineSink // nil = not attached yet
-	held     []byte       // the output since the last prompt, until then
+	sink     bmc.LineSink // nil = not attached yet, or lost
+	held     []byte       // the output since the last command, until then
 
 	mu     sync.Mutex // guards the rest; never held while the sink or the network is called
-	filter escapeFilter
-	queue  [][]byte // the first is being sent; nil stands for a break
-	queued int      // bytes in the queue
+	guard  guard
+	told   time.Time // when viewers last heard of a dropped key
+	queue  [][]byte  // the first is being sent; nil stands for a break
+	queued int       // bytes in the queue
 	ended  bool
 	reason string // of the end; "" = Close was called
 }
 
 // Refuses implements bmc.GuardedLine.
 func (l *Line) Refuses(trusted bool) error {
-	switch {
-	case !l.way.TakesInput():
-		return errUnknownShell
-	case !l.way.Direct && !trusted:
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	return l.refuses(trusted)
+}
+
+// refuses needs l.mu.
+func (l *Line) refuses(trusted bool) error {
+	switch sign := l.guard.shell.Sign; {
+	case l.way.Direct:
+		return nil
+	case sign == "":
+		return fmt.Errorf("%w, because no sign is known that tells it from the BMC's shell; %s", errWatchOnly, howToType)
+	case !l.guard.signed:
+		return fmt.Errorf("%w, because the BMC's shell has not printed %q; %s", errWatchOnly, sign, howToType)
+	case !l.way.knowsQuitKey():
+		return fmt.Errorf("%w, because the BMC's quit key %.80q is not understood; %s", errWatchOnly, l.way.QuitKey, howToType)
+	case !trusted:
 		return bmc.ErrShell
 	default:
 		return nil
 	}
 }
 
+// takesKeys needs l.mu.
+func (l *Line) takesKeys() bool { return !l.ended && !l.guard.atPrompt && l.refuses(true) == nil }
+
 // Write implements bmc.Line. All viewers pass the one filter, so two cannot put an escape together.
 func (l *Line) Write(b []byte) int {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	if l.ended {
+	if !l.takesKeys() {
 		return 0
 	}
 
 	b = b[:min(len(b), bmc.LineQueue-l.queued)]
-	if passed := l.filter.append(nil, b); passed != nil {
+	passed := l.guard.pass(b)
+	if passed != nil {
 		l.enqueue(passed)
 	}
+
+	if len(passed) < len(b) && time.Since(l.told) > time.Second {
+		l.told = time.Now()
+		go l.tell("a key was dropped, because it would lead to the BMC's shell")
+	}
 	return len(b)
+}
+
+func (l *Line) tell(text string) {
+	l.delivery.Lock()
+	defer l.delivery.Unlock()
+	if l.sink != nil {
+		l.sink.Event(bmc.LineEvent{Kind: bmc.LineNote, Reason: text})
+	}
 }
 
 // Break implements bmc.Line.
 func (l *Line) Break() {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	if !l.ended && len(l.queue) < bmc.LineQueue {
+	if l.takesKeys() && len(l.queue) < bmc.LineQueue {
 		l.enqueue(nil)
 	}
 }
@@ -118,54 +153,80 @@ func (l *Line) Close() { l.end("") }
 func (l *Line) end(reason string) bmc.LineEvent {
 	l.mu.Lock()
 	defer l.mu.Unlock()
+	l.hangUp(reason)
+	return bmc.LineEvent{Kind: bmc.LineLost, Reason: l.reason, Unconfirmed: l.queued, MayLinger: !l.guard.atPrompt}
+}
+
+// hangUp needs l.mu.
+func (l *Line) hangUp(reason string) {
 	if !l.ended {
 		l.ended, l.reason = true, reason
 		_ = l.conn.Close() // it sends nothing
 	}
-	return bmc.LineEvent{Kind: bmc.LineLost, Reason: l.reason, Unconfirmed: l.queued}
 }
 
 func (l *Line) read() {
-	watch := promptWatch{prompt: l.way.Shell.Prompt, tail: []byte("\n")}
 	buf := make([]byte, 1024)
-	reason := ""
-	for reason == "" {
+	for {
 		n, err := l.channel.Read(buf)
-		if err != nil {
+		if err != nil || !l.deliver(buf[:n]) {
 			break
 		}
-		if !l.deliver(buf[:n], watch.finds(buf[:n])) {
-			reason = "the BMC has left the console for its own shell"
-		}
 	}
-	lost := l.end(cmp.Or(reason, "the SSH session has ended"))
+	lost := l.end("the SSH session has ended")
 
 	l.delivery.Lock()
 	defer l.delivery.Unlock()
-	close(l.prompts)
+	close(l.arrivals)
 	if l.sink != nil && lost.Reason != "" {
 		l.sink.Event(lost)
 	}
+	l.sink = nil
 }
 
-// deliver reports false if an attached line is back at the prompt.
-func (l *Line) deliver(output []byte, hasPrompt bool) bool {
+// deliver reports whether more output is wanted.
+func (l *Line) deliver(output []byte) bool {
 	l.delivery.Lock()
 	defer l.delivery.Unlock()
-	switch {
-	case l.sink != nil && hasPrompt:
-		return false
-	case l.sink != nil:
-		l.sink.Output(output)
-	case hasPrompt:
-		l.held = nil
-		if len(l.prompts) == 0 {
-			l.prompts <- struct{}{}
-		}
-	case len(l.held) < maxHeld:
+	if l.sink == nil {
 		l.held = append(l.held, output...)
+		if len(l.arrivals) == 0 {
+			l.arrivals <- struct{}{}
+		}
+		return len(l.held) < maxHeld
 	}
-	return true
+
+	hasSign, ended := l.watch(output)
+	l.sink.Output(output)
+	if hasSign {
+		l.sink.Event(bmc.LineEvent{Kind: bmc.LineNote, Reason: "the BMC has attached the console"})
+	}
+	return !ended
+}
+
+// watch shows output to the guard, and ends the line at a prompt that does not turn out to be the machine's.
+func (l *Line) watch(output []byte) (hasSign, ended bool) {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	before := l.guard
+	l.guard.see(output)
+
+	keysWait := len(l.queue) > 1
+	switch prompt := l.guard.prompts; {
+	case l.guard.left, l.guard.atPrompt && keysWait:
+		l.hangUp(leftConsole)
+	case l.guard.atPrompt && prompt != before.prompts:
+		time.AfterFunc(doubtTime, func() { l.endIfStillAt(prompt) })
+	}
+	return l.guard.signed && !before.signed, l.ended
+}
+
+func (l *Line) endIfStillAt(prompt int) {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	if l.guard.atPrompt && l.guard.prompts == prompt {
+		l.hangUp(leftConsole)
+	}
 }
 
 // probe ends the line if a server that has answered before falls silent. Any other is left to TCP's keepalive.

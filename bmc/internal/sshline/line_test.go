@@ -31,7 +31,8 @@ func TestNoEscapePassesHoweverItIsSplit(t *testing.T) {
 		escape := rapid.SampledFrom([]string{"\x1c", "\x1b("}).Draw(t, "escape")
 		writes := rapid.SliceOf(rapid.StringOf(rapid.RuneFrom([]rune("\x1b\x1c(aé")))).Draw(t, "writes")
 
-		filter := escapeFilter{escapes: []string{escape}}
+		var filter escapeFilter
+		filter.forbid(escape)
 		sent := ""
 		for _, keys := range writes {
 			sent += string(filter.append(nil, []byte(keys)))
@@ -48,12 +49,11 @@ func TestNoEscapePassesHoweverItIsSplit(t *testing.T) {
 func TestAPromptIsFoundHoweverItIsSplit(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		pieces := rapid.SliceOf(rapid.StringOfN(rapid.RuneFrom([]rune("\n->")), 0, 4, -1)).Draw(t, "pieces")
-		watch := promptWatch{prompt: "\n->"}
-		found := false
+		g := guard{shell: Shell{Prompt: "\n->"}}
 		for _, piece := range pieces {
-			found = watch.finds([]byte(piece)) || found
+			g.see([]byte(piece))
 		}
-		require.Equal(t, strings.Contains(strings.Join(pieces, ""), "\n->"), found)
+		require.Equal(t, strings.Contains(strings.Join(pieces, ""), "\n->"), g.prompts > 0)
 	})
 }
 
@@ -62,6 +62,7 @@ type rig struct {
 	shell           func(io.ReadWriter)
 	onlyInteractive bool
 	expired         bool
+	keyExchanges    []string
 	silent          atomic.Bool
 	passwords       atomic.Int32
 
@@ -105,6 +106,7 @@ func (r *rig) grant(requests <-chan *ssh.Request) {
 
 func (r *rig) serve(port *memnet.Listener) {
 	cfg := &ssh.ServerConfig{}
+	cfg.KeyExchanges = r.keyExchanges
 	cfg.KeyboardInteractiveCallback = func(c ssh.ConnMetadata, ask ssh.KeyboardInteractiveChallenge) (*ssh.Permissions, error) {
 		answers, _ := ask("", "", []string{"Password: "}, []bool{false})
 		return r.check(c, []byte(strings.Join(answers, "")))
@@ -135,7 +137,7 @@ func (r *rig) login(t *testing.T, password string, verdict error) (*Line, error)
 	conn, err := port.DialContext(t.Context())
 	require.NoError(t, err)
 	t.Cleanup(func() { conn.Close() })
-	return Login(t.Context(), conn, "admin", password, func(string) error { return verdict })
+	return Login(t.Context(), conn, "admin", password, new(KeyTypes), func(string) error { return verdict })
 }
 
 func (r *rig) attach(t *testing.T, way Way, force bool) (*Line, error) {
@@ -162,7 +164,7 @@ func TestThePasswordGoesOnceAndOnlyToAnAdmittedKey(t *testing.T) {
 	}
 }
 
-var throughShell = Way{Command: "enter", Shell: Shell{Prompt: "\nbmc>", Evict: "evict"}}
+var throughShell = Way{Shells: []Shell{{Prompt: "\nbmc>", Command: "enter", Evict: "evict", Sign: "login:"}}}
 
 // busyShell has a console that another session holds, and that ends by itself after a minute.
 func busyShell(session io.ReadWriter) {
@@ -194,7 +196,7 @@ func TestALineIsOpenOnlyWhileTheConsoleIsAttached(t *testing.T) {
 
 		l, err := r.attach(t, throughShell, true)
 		require.NoError(t, err)
-		require.Equal(t, "login:[the BMC has left the console for its own shell]", r.after(2*time.Minute))
+		require.Equal(t, "login:\r\nbmc>[the BMC has left the console for its own shell]", r.after(2*time.Minute))
 		require.Zero(t, l.Write([]byte("x")))
 		require.Error(t, l.conn.Wait())
 	})
@@ -221,6 +223,30 @@ func TestNobodyTypesThroughAnUnknownShell(t *testing.T) {
 		l, err := r.attach(t, Way{Command: "enter"}, true)
 		require.NoError(t, err)
 		require.Equal(t, "login:", r.after(time.Second))
-		require.ErrorIs(t, l.Refuses(true), errUnknownShell)
+		require.ErrorIs(t, l.Refuses(true), errWatchOnly)
+	})
+}
+
+func TestEverySecureKeyExchangeIsOffered(t *testing.T) {
+	for _, name := range append(ssh.SupportedAlgorithms().KeyExchanges, ssh.InsecureKeyExchangeDH14SHA1) {
+		_, err := (&rig{keyExchanges: []string{name}}).login(t, "right", nil)
+		require.NoError(t, err, name)
+	}
+}
+
+func TestAnUnknownPromptIsQuoted(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		r := &rig{shell: func(session io.ReadWriter) { fmt.Fprint(session, "Welcome\r\n\x1b[1mother$ ") }}
+		_, err := r.attach(t, throughShell, true)
+		require.ErrorContains(t, err, `last line was "\x1b[1mother$"`)
+	})
+}
+
+func TestNobodyTypesBesideAQuitKeyThatIsNotUnderstood(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		l, err := (&rig{shell: busyShell}).attach(t, Way{Shells: throughShell.Shells, QuitKey: "F12"}, true)
+		require.NoError(t, err)
+		assert.Zero(t, l.Write([]byte("x")))
+		time.Sleep(2 * time.Minute)
 	})
 }

@@ -7,28 +7,64 @@ import (
 	"cmp"
 	"context"
 	"errors"
+	"io"
 	"net"
 	"slices"
+	"strings"
 	"sync"
 
 	"golang.org/x/crypto/ssh"
 )
 
-// ErrRefused says that the password was sent, and has not been accepted.
-var ErrRefused = errors.New("the BMC has refused the login over SSH")
+var (
+	// ErrRefused says that the password was sent, and the server has turned it down.
+	ErrRefused = errors.New("the BMC has refused the login over SSH")
+	// ErrNoOtherKey says that the server has shown no host key of a type that is still to be tried.
+	ErrNoOtherKey = errors.New("the BMC has no other SSH host key")
 
-// Login offers the password once, and only after admit has accepted the fingerprint of the host key.
-// The caller closes conn when ctx ends, and after an error.
-func Login(ctx context.Context, conn net.Conn, user, password string, admit func(hostKey string) error) (*Line, error) {
+	errBrokenLogin = errors.New("the SSH connection has broken during the login")
+)
+
+// KeyTypes are the types of host key that a server has shown. It shows one key on each connection.
+type KeyTypes []string
+
+// others returns the algorithms of all other types; nil = those that the library prefers.
+// RSA comes after the curves, because dropbear 2022.83 offers it without having such a key, and then hangs up.
+func (shown KeyTypes) others() []string {
+	if len(shown) == 0 {
+		return nil
+	}
+
+	toType := strings.NewReplacer(ssh.KeyAlgoRSASHA256, ssh.KeyAlgoRSA, ssh.KeyAlgoRSASHA512, ssh.KeyAlgoRSA)
+	curves := []string{ssh.KeyAlgoECDSA256, ssh.KeyAlgoECDSA384, ssh.KeyAlgoECDSA521, ssh.KeyAlgoED25519}
+	all := slices.Concat(curves, ssh.SupportedAlgorithms().HostKeys, ssh.InsecureAlgorithms().HostKeys)
+	return slices.DeleteFunc(all, func(algorithm string) bool { return slices.Contains(shown, toType.Replace(algorithm)) })
+}
+
+// keyExchanges puts the library's defaults first, because the other secure ones are slow on a BMC.
+func keyExchanges() []string {
+	var cfg ssh.Config
+	cfg.SetDefaults()
+	isDefault := func(name string) bool { return slices.Contains(cfg.KeyExchanges, name) }
+	return slices.Concat(cfg.KeyExchanges, slices.DeleteFunc(ssh.SupportedAlgorithms().KeyExchanges, isDefault))
+}
+
+// Login offers the password once, and only after admit has accepted the fingerprint of the host key. It asks for a type
+// of key that is not among those tried, and adds it. The caller closes conn when ctx ends, and after an error.
+func Login(
+	ctx context.Context, conn net.Conn, user, password string, tried *KeyTypes, admit func(hostKey string) error,
+) (*Line, error) {
 	var hostKey string
 	admitOnce := sync.OnceValue(func() error { return admit(hostKey) })
 	offered := false
 
-	cfg := &ssh.ClientConfig{User: user}
+	cfg := &ssh.ClientConfig{User: user, HostKeyAlgorithms: tried.others()}
+	cfg.KeyExchanges = keyExchanges()
 	cfg.HostKeyCallback = func(_ string, _ net.Addr, key ssh.PublicKey) error {
 		shown := ssh.FingerprintSHA256(key)
 		if hostKey == "" {
 			hostKey = shown
+			*tried = append(*tried, key.Type())
 		}
 		if shown != hostKey {
 			return errors.New("the host key has changed during the connection")
@@ -37,7 +73,7 @@ func Login(ctx context.Context, conn net.Conn, user, password string, admit func
 	}
 	cfg.AuthCallback = func(server *ssh.ClientAuthContext) (ssh.AuthMethod, error) {
 		if offered { // a second method would count as a second refusal
-			return nil, ErrRefused
+			return nil, nil
 		}
 		method, err := passwordMethod(server.AllowedMethods, password)
 		err = cmp.Or(err, admitOnce())
@@ -50,14 +86,23 @@ func Login(ctx context.Context, conn net.Conn, user, password string, admit func
 	case err == nil:
 	case ctx.Err() != nil:
 		return nil, context.Cause(ctx)
+	case offered && isBroken(err):
+		return nil, errBrokenLogin
 	case offered:
 		return nil, ErrRefused
+	case len(*tried) > 0 && hostKey == "":
+		return nil, ErrNoOtherKey
 	default:
 		return nil, cmp.Or(errors.Unwrap(err), err) // without the library's prefix
 	}
 
 	go decline(channels, requests)
 	return &Line{conn: client}, admitOnce() // a server may ask for no password
+}
+
+// isBroken reports whether the connection has ended without a word from the server.
+func isBroken(err error) bool {
+	return errors.Is(err, io.EOF) || errors.Is(err, io.ErrUnexpectedEOF) || errors.As(err, new(net.Error))
 }
 
 func passwordMethod(allowed []string, password string) (ssh.AuthMethod, error) {
