@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"strings"
 	"testing"
 	"time"
 
@@ -56,6 +57,13 @@ func TestSSHWithoutASignIsWatchedUntilASettingNamesOne(t *testing.T) { // S23
 		require.NoError(t, r.TypeOnConsole(r.ctx, "n1", "a\x1b(b"))
 		time.Sleep(time.Second)
 		require.Equal(t, "a\x1bb", r.machine.Serial().Typed)
+
+		require.NoError(t, os.WriteFile(r.cfg.Redfish.SSHShellsFile, []byte("[broken"), 0o600))
+		for _, on := range []bool{false, true} {
+			require.NoError(t, r.SetConsole(r.ctx, "n1", on))
+			time.Sleep(30 * time.Second)
+		}
+		require.ErrorContains(t, r.TypeOnConsole(r.ctx, "n1", "x"), `has not printed "ready"`, "the last good rows stay")
 	})
 }
 
@@ -64,13 +72,15 @@ func TestSSHOnAnOlderIDRAC(t *testing.T) {
 		r.bmc.SetFault(simredfish.ShellOther)
 		r.enable("n1")
 		viewer := r.view(r.consoleUser)
-		r.machine.Print("before\r\n/admin1-> from a manual\r\nafter")
-		r.expect(viewer, "before\r\n/admin1-> from a manual\r\nafter")
-
 		fmt.Fprint(viewer, "a\x1db")
 		r.expect(viewer, "a key was dropped")
 		time.Sleep(10 * time.Second)
 		require.Equal(t, "console com2\r", r.bmc.Stats().ShellInput, "the line has opened once")
+
+		r.machine.Print("before\r\n/admin1-> from a manual\r\nafter")
+		r.expect(viewer, "before\r\n/admin1-> from a manual\r\nafter")
+		time.Sleep(10 * time.Second)
+		require.NoError(t, r.TypeOnConsole(r.ctx, "n1", "x"))
 	})
 }
 
@@ -80,11 +90,31 @@ func TestSSHComesBackByItself(t *testing.T) {
 		r.enable("n1")
 		r.bmc.SetFault(simredfish.BreaksLogin)
 		time.Sleep(30 * time.Second)
-		require.Contains(t, r.await("n1", func(*client.Node) bool { return true }).LastError, "has broken during the login")
+		require.Contains(t, r.await("n1", func(*client.Node) bool { return true }).LastError, "hung up during")
 
 		r.bmc.SetFault(simredfish.SecondHostKey)
 		time.Sleep(time.Minute)
 		require.NoError(t, r.TypeOnConsole(r.ctx, "n1", "x"))
+	})
+}
+
+func TestSSHDoesNotFightForAConsole(t *testing.T) {
+	onSSHRig(t, "hpe", func(t *testing.T, r *sshRig) {
+		r.bmc.SetFault(simredfish.ShellStale) // a person who takes the console again and again looks the same
+		r.enable("n1")
+		time.Sleep(3 * time.Minute)
+		require.Equal(t, 2, strings.Count(r.bmc.Stats().ShellInput, "stop"), "at the first opening, and after the first loss")
+	})
+}
+
+func TestSSHHangUpsLockNoAccount(t *testing.T) {
+	onSSHRig(t, "dell", func(t *testing.T, r *sshRig) {
+		r.enable("n1")
+		r.bmc.SetFault(simredfish.BreaksLogin)
+		for range 2 {
+			r.restart(7 * time.Minute)
+			require.Equal(t, 2, r.bmc.Stats().RefusedLogins)
+		}
 	})
 }
 

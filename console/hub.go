@@ -46,14 +46,15 @@ type hub struct {
 	members []*member
 	version uint64 // counts changes of state and members
 
-	line    bmc.Line
-	sink    *sink  // of the line that is open or opening; nil = none
-	claim   string // as last given to Track
-	gap     string // the beginning of the marker for the next line; "" = nothing is missing
-	force   bool   // the next opening evicts another session
-	opened  time.Time
-	backoff time.Duration
-	retryAt time.Time
+	line      bmc.Line
+	sink      *sink  // of the line that is open or opening; nil = none
+	claim     string // as last given to Track
+	gap       string // the beginning of the marker for the next line; "" = nothing is missing
+	force     bool   // the next opening evicts another session
+	takesBack bool   // the last loss has set force
+	opened    time.Time
+	backoff   time.Duration
+	retryAt   time.Time
 }
 
 // cursor is what a viewer has seen.

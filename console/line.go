@@ -19,6 +19,8 @@ const (
 	minBackoff = time.Second
 	maxBackoff = time.Minute
 	stableLine = 30 * time.Second // a line that was open for this long is reopened without back-off
+
+	contestTime = 10 * time.Minute // a line that was taken back, and is lost again this soon, may be wanted by a person
 )
 
 // Track gives a node a hub if it has none. claim identifies the node's owner and BMC: a line that was opened under another claim is closed.
@@ -219,7 +221,9 @@ func (k *sink) Event(e bmc.LineEvent) {
 		h.mark("%s", text)
 		h.statusChanged()
 	case bmc.LineLost:
-		h.force = h.force || e.MayLinger
+		isContested := h.takesBack && time.Since(h.opened) < contestTime
+		h.takesBack = e.MayLinger && !isContested
+		h.force = h.force || h.takesBack
 		h.s.losses.Add(1)
 		h.mark("the line is down: %s", text)
 		h.drop(stream.Down, e.Reason)

@@ -85,13 +85,17 @@ type Client struct {
 	kvm    *kvm.Pool
 	host   *bmc.Host // nil = no conductor has started it
 	drives *sync.Map // see withDrives
+	shells *shells.File
 }
 
 // New starts a client.
 func New(cfg Config) *Client {
 	cfg.Logger = cmp.Or(cfg.Logger, slog.New(slog.DiscardHandler))
 	cfg.KVM.Logger = cfg.Logger
-	return &Client{cfg: cfg, engine: engine.New(cfg.Config), kvm: kvm.New(cfg.KVM), drives: new(sync.Map)}
+
+	file := new(shells.File)
+	file.Rows(cfg.SSHShellsFile, cfg.Logger) // it may break before the first console opens
+	return &Client{cfg: cfg, engine: engine.New(cfg.Config), kvm: kvm.New(cfg.KVM), drives: new(sync.Map), shells: file}
 }
 
 // Close logs out of all BMCs and removes the console containers.

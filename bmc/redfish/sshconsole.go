@@ -129,6 +129,9 @@ func logInOverSSH(m *machine, conn net.Conn, tried *sshline.KeyTypes, hasShell b
 		return nil, err
 	}
 
+	if errors.Is(err, sshline.ErrHungUp) {
+		m.client.NoteSideHangUp()
+	}
 	refused := errors.Is(err, sshline.ErrRefused)
 	seen.Refused = end(err == nil, refused)
 	if seen.Refused != by.Refused {

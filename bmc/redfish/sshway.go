@@ -45,11 +45,7 @@ func (m *machine) sshWay() (way sshline.Way, port uint16, err error) {
 		return way, 0, err
 	}
 
-	corrections, err := shells.Read(m.cfg.SSHShellsFile)
-	if err != nil {
-		return way, 0, err
-	}
-
+	corrections := m.driver.shells.Rows(m.cfg.SSHShellsFile, m.cfg.Logger)
 	published := m.system.Object("SerialConsole", "SSH")
 	names := words(m.client.Vendor() + " " + m.system.Text("Manufacturer") + " " + manager.Text("Model"))
 	way, port, found := chooseWay(published, names, quirks.SoftwareOf(manager), corrections.For(names))

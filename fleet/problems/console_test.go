@@ -5,6 +5,7 @@ package problems
 
 import (
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/stretchr/testify/require"
@@ -26,4 +27,18 @@ func TestOnlyALastingOutageAtAnAnsweringBMCIsTheConsolesProblem(t *testing.T) {
 	m.silentSince = time.Time{}
 	require.Zero(t, looksAfter(61*time.Minute))
 	require.Equal(t, 1, looksAfter(62*time.Minute))
+}
+
+func TestAConsolesProblemWaitsForTheClusterVersion(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		s := newSite(t, 1).takeOver()
+		s.write(0, func(n *node.Node) { n.ConsoleWanted, n.ConsoleError = true, "down" })
+
+		for warnings, hasVersion := range []bool{false, true} {
+			s.listsConsoles.Store(hasVersion)
+			time.Sleep(interval)
+			nodes, _ := s.Board.Count()
+			require.Equal(t, warnings, nodes[node.HealthWarning])
+		}
+	})
 }

@@ -11,6 +11,7 @@ import (
 	"log/slog"
 	"slices"
 	"sync"
+	"sync/atomic"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -65,6 +66,8 @@ type site struct {
 	watcher *Watcher
 	stop    func()
 
+	listsConsoles atomic.Bool
+
 	mu      sync.Mutex // guards the fields below
 	hosts   map[string]*host
 	slow    time.Duration // of a reading of the parts
@@ -102,6 +105,7 @@ func (s *site) takeOver() *site {
 	s.watcher = &Watcher{
 		Board: s.Board, Interval: interval, Pulses: s.pulses, Logger: slog.New(slog.DiscardHandler),
 		Examiner: func(*node.Node) bmc.Examiner { return s }, Visits: &visits.Scheduler{}, Place: placeOf,
+		ListsConsoles: s.listsConsoles.Load,
 	}
 	ctx, cancel := context.WithCancel(context.Background())
 	var running sync.WaitGroup

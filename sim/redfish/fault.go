@@ -143,7 +143,7 @@ var faults = map[Fault]string{
 	Redirects:        "redirects each GET to the path with a final slash",
 	NewHostKey:       "has another SSH host key",
 	SecondHostKey:    "has a second SSH host key, of a type that clients prefer",
-	BreaksLogin:      "closes an SSH connection when it gets the password",
+	BreaksLogin:      "closes an SSH connection when it gets the password, and counts a refusal",
 	ShellSlow:        "has a shell that takes 15 s to attach the console",
 	ShellRefuses:     "has a shell that takes 3 s to refuse the console",
 	ShellEnds:        "returns from the console to its shell after 10 s",

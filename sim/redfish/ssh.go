@@ -43,7 +43,7 @@ func (b *BMC) sshConfig(conn net.Conn) *ssh.ServerConfig {
 		if b.fault == BreaksLogin {
 			conn.Close()
 		}
-		if b.fault == RefusesSSH {
+		if b.fault == RefusesSSH || b.fault == BreaksLogin {
 			password = nil
 		}
 		if !(&call{BMC: b}).accepts(c.User(), string(password)) {

@@ -7,10 +7,12 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"log/slog"
 	"os"
 	"regexp"
 	"slices"
 	"strings"
+	"sync"
 	"unicode"
 
 	"go.yaml.in/yaml/v3"
@@ -82,12 +84,41 @@ func Read(path string) (t Table, _ error) {
 		return nil, fmt.Errorf("redfish.ssh_shells_file: wanted a list of rows with vendor, prompt, command, evict, sign and escapes: %w", err)
 	}
 
+	var more Table
+	err = decoder.Decode(&more)
+	isBroken := err != nil && !errors.Is(err, io.EOF)
+	if isBroken || len(more) > 0 {
+		return nil, errors.New(`redfish.ssh_shells_file: wanted one list, without "---" between its rows`)
+	}
+
 	for i, r := range t {
 		if wanted := r.lacks(); wanted != "" {
 			return nil, fmt.Errorf("redfish.ssh_shells_file: row %d: wanted %s", i+1, wanted)
 		}
 	}
 	return t, nil
+}
+
+// File keeps the last good rows of a file, so that a bad edit closes no console.
+type File struct {
+	mu     sync.Mutex
+	rows   Table
+	logged string // the present error
+}
+
+// Rows reads the file again.
+func (f *File) Rows(path string, log *slog.Logger) Table {
+	f.mu.Lock()
+	defer f.mu.Unlock()
+
+	switch rows, err := Read(path); {
+	case err == nil:
+		f.rows, f.logged = rows, ""
+	case err.Error() != f.logged:
+		f.logged = err.Error()
+		log.Warn("the file of SSH shells is unusable, so its last good rows stay in use", "error", err)
+	}
+	return f.rows
 }
 
 // lacks returns what the row should have; "" = it is sound.
@@ -99,6 +130,8 @@ func (r row) lacks() string {
 	switch {
 	case !word.MatchString(r.Vendor), strings.TrimSpace(r.Prompt) == "", r.Command == "":
 		return "a vendor, a prompt and a command"
+	case strings.HasPrefix(r.Prompt, `\n`), strings.HasPrefix(r.Prompt, "“"):
+		return "a prompt in straight double quotes"
 	case slices.ContainsFunc(texts, isBadText):
 		return fmt.Sprintf("texts of one line, and of under %d bytes", sshline.MaxText)
 	case r.Sign != "" && strings.Contains(r.Prompt+" "+r.Command, r.Sign):

@@ -47,7 +47,9 @@ func (l *Line) open(shell Shell, sink bmc.LineSink) error {
 	output := l.held
 	l.held = nil
 	echo, rest, _ := bytes.Cut(output, []byte("\n"))
-	if shell.Command != "" && bytes.HasSuffix(bytes.TrimSpace(echo), []byte(shell.Command)) {
+	isEcho := bytes.HasSuffix(bytes.TrimSpace(echo), []byte(shell.Command))
+	redrawsPrompt := len(rest) > 0 && bytes.Contains(echo, bytes.TrimSpace([]byte(shell.Prompt)))
+	if shell.Command != "" && (isEcho || redrawsPrompt) {
 		output = rest
 	}
 

@@ -4,27 +4,16 @@
 package sshline
 
 import (
+	"fmt"
+	"io"
+	"strings"
 	"testing"
+	"testing/synctest"
+	"time"
 
 	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
 )
-
-func TestOnlyTextThatNobodyTypedClearsAPrompt(t *testing.T) { // S23
-	for output, isMachines := range map[string]bool{
-		"-> next step\r\n":       true,
-		"-> ***\n":               true,
-		"-> next":                false,
-		"-> next\r\n-> ":         false,
-		"-> \r\nmore\r\n":        false,
-		"-> \x1b[K\r\n":          false,
-		"-> set\r\nUnknown.\r\n": false,
-	} {
-		g := newGuard(Shell{Prompt: "\n-> "}, "")
-		g.pass([]byte("reset\r"))
-		g.see([]byte(output))
-		assert.Equal(t, isMachines, !g.atPrompt, "%q", output)
-	}
-}
 
 func TestAPublishedQuitKeyIsDropped(t *testing.T) { // S23
 	const supermicro = "press <Enter>, <Esc>, and then <T> to terminate session"
@@ -38,6 +27,53 @@ func TestAPublishedQuitKeyIsDropped(t *testing.T) { // S23
 		{supermicro, "\x1bTa\n\x1b\x1bt", "\x1ba\n\x1b\x1b"},
 	} {
 		g := newGuard(Shell{}, c.published)
-		assert.Equal(t, c.want, string(g.pass([]byte(c.typed))), c.published)
+		assert.Equal(t, c.want, string(g.filter.append(nil, []byte(c.typed))), c.published)
 	}
+}
+
+// attachTo returns a line whose console runs a second after the sign. The echo of its command draws the prompt again.
+func attachTo(t *testing.T, console func(io.WriteCloser)) (*rig, *Line) {
+	r := &rig{shell: func(session io.ReadWriter) {
+		fmt.Fprint(session, "\r\nbmc>")
+		session.Read(make([]byte, MaxText))
+		fmt.Fprint(session, "\rbmc>enter\x1b[K\r\nlogin:")
+		time.Sleep(time.Second)
+		console(session.(io.WriteCloser))
+	}}
+	l, err := r.attach(t, throughShell, false)
+	require.NoError(t, err)
+	require.Equal(t, 1, l.Write([]byte("x")))
+	return r, l
+}
+
+func TestNoKeyPassesAfterAPromptWhateverFollows(t *testing.T) { // S23
+	for _, rest := range []string{"", " Session closed.\r\n", "idle\r\x1b[4C", "\x1b[K\r\n"} {
+		synctest.Test(t, func(t *testing.T) {
+			r, l := attachTo(t, func(w io.WriteCloser) { fmt.Fprint(w, "\r\nbmc>", rest) })
+			r.after(time.Second)
+			assert.Zero(t, l.Write([]byte("x")), "%q", rest)
+			assert.Contains(t, r.after(0), leftConsole)
+		})
+	}
+}
+
+func TestOutputAfterAPromptIsRecordedUntilItPauses(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		const step = "\r\nbmc> step\r\n"
+		r, _ := attachTo(t, func(w io.WriteCloser) {
+			for range 9 {
+				fmt.Fprint(w, step)
+				time.Sleep(time.Second)
+			}
+		})
+		assert.Equal(t, "login:"+strings.Repeat(step, 9)+"["+leftConsole+"]", r.after(time.Minute))
+	})
+}
+
+func TestASessionThatTheBMCEndsDoesNotLinger(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		r, _ := attachTo(t, func(w io.WriteCloser) { w.Close() })
+		assert.Contains(t, r.after(time.Minute), "has ended")
+		assert.False(t, r.mayLinger.Load())
+	})
 }

@@ -16,7 +16,7 @@ import (
 
 const (
 	keepAlive = 20 * time.Second // between two probes, and for the answer to one
-	doubtTime = 2 * time.Second  // for a line with the prompt to show that it is the machine's
+	quietTime = 2 * time.Second  // without output after a prompt, until the line ends
 
 	leftConsole = "the BMC has left the console for its own shell"
 	howToType   = "to type, describe the shell in redfish.ssh_shells_file, or use the console interface ipmitool-socat"
@@ -27,6 +27,7 @@ var errWatchOnly = errors.New("this console can only be watched")
 // Line implements bmc.Line and bmc.GuardedLine, once it is attached.
 type Line struct {
 	conn     ssh.Conn
+	wire     *wire
 	channel  ssh.Channel
 	way      Way
 	arrivals chan struct{} // signals output before the line is attached; closed when the session has ended
@@ -37,9 +38,10 @@ type Line struct {
 
 	mu     sync.Mutex // guards the rest; never held while the sink or the network is called
 	guard  guard
-	told   time.Time // when viewers last heard of a dropped key
-	queue  [][]byte  // the first is being sent; nil stands for a break
-	queued int       // bytes in the queue
+	quiet  *time.Timer // ends the line after a prompt
+	told   time.Time   // when viewers last heard of a dropped key
+	queue  [][]byte    // the first is being sent; nil stands for a break
+	queued int         // bytes in the queue
 	ended  bool
 	reason string // of the end; "" = Close was called
 }
@@ -70,18 +72,21 @@ func (l *Line) refuses(trusted bool) error {
 }
 
 // takesKeys needs l.mu.
-func (l *Line) takesKeys() bool { return !l.ended && !l.guard.atPrompt && l.refuses(true) == nil }
+func (l *Line) takesKeys() bool { return !l.ended && !l.guard.sawPrompt && l.refuses(true) == nil }
 
 // Write implements bmc.Line. All viewers pass the one filter, so two cannot put an escape together.
 func (l *Line) Write(b []byte) int {
 	l.mu.Lock()
 	defer l.mu.Unlock()
+	if l.guard.sawPrompt { // the output may never pause
+		l.hangUp(leftConsole)
+	}
 	if !l.takesKeys() {
 		return 0
 	}
 
 	b = b[:min(len(b), bmc.LineQueue-l.queued)]
-	passed := l.guard.pass(b)
+	passed := l.guard.filter.append(nil, b)
 	if passed != nil {
 		l.enqueue(passed)
 	}
@@ -153,8 +158,9 @@ func (l *Line) Close() { l.end("") }
 func (l *Line) end(reason string) bmc.LineEvent {
 	l.mu.Lock()
 	defer l.mu.Unlock()
+	isCut := l.ended || l.wire.broken.Load() // else the BMC has ended the session, perhaps for a person
 	l.hangUp(reason)
-	return bmc.LineEvent{Kind: bmc.LineLost, Reason: l.reason, Unconfirmed: l.queued, MayLinger: !l.guard.atPrompt}
+	return bmc.LineEvent{Kind: bmc.LineLost, Reason: l.reason, Unconfirmed: l.queued, MayLinger: isCut && !l.guard.sawPrompt}
 }
 
 // hangUp needs l.mu.
@@ -204,7 +210,7 @@ func (l *Line) deliver(output []byte) bool {
 	return !ended
 }
 
-// watch shows output to the guard, and ends the line at a prompt that does not turn out to be the machine's.
+// watch shows output to the guard. After a prompt, the line ends once the output pauses, because that may be the machine's.
 func (l *Line) watch(output []byte) (hasSign, ended bool) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
@@ -212,21 +218,16 @@ func (l *Line) watch(output []byte) (hasSign, ended bool) {
 	l.guard.see(output)
 
 	keysWait := len(l.queue) > 1
-	switch prompt := l.guard.prompts; {
-	case l.guard.left, l.guard.atPrompt && keysWait:
+	switch {
+	case !l.guard.sawPrompt:
+	case keysWait:
 		l.hangUp(leftConsole)
-	case l.guard.atPrompt && prompt != before.prompts:
-		time.AfterFunc(doubtTime, func() { l.endIfStillAt(prompt) })
+	case l.quiet == nil:
+		l.quiet = time.AfterFunc(quietTime, func() { l.end(leftConsole) })
+	default:
+		l.quiet.Reset(quietTime)
 	}
 	return l.guard.signed && !before.signed, l.ended
-}
-
-func (l *Line) endIfStillAt(prompt int) {
-	l.mu.Lock()
-	defer l.mu.Unlock()
-	if l.guard.atPrompt && l.guard.prompts == prompt {
-		l.hangUp(leftConsole)
-	}
 }
 
 // probe ends the line if a server that has answered before falls silent. Any other is left to TCP's keepalive.

@@ -53,7 +53,7 @@ func TestAPromptIsFoundHoweverItIsSplit(t *testing.T) {
 		for _, piece := range pieces {
 			g.see([]byte(piece))
 		}
-		require.Equal(t, strings.Contains(strings.Join(pieces, ""), "\n->"), g.prompts > 0)
+		require.Equal(t, strings.Contains(strings.Join(pieces, ""), "\n->"), g.sawPrompt)
 	})
 }
 
@@ -65,6 +65,7 @@ type rig struct {
 	keyExchanges    []string
 	silent          atomic.Bool
 	passwords       atomic.Int32
+	mayLinger       atomic.Bool
 
 	mu   sync.Mutex
 	seen string
@@ -72,7 +73,11 @@ type rig struct {
 
 func (*rig) OK(context.Context) error { return nil }
 func (r *rig) Live() bool             { return !r.expired }
-func (r *rig) Event(e bmc.LineEvent)  { r.Output([]byte("[" + e.Reason + "]")) }
+
+func (r *rig) Event(e bmc.LineEvent) {
+	r.mayLinger.Store(e.MayLinger)
+	r.Output([]byte("[" + e.Reason + "]"))
+}
 
 func (r *rig) Output(b []byte) {
 	r.mu.Lock()

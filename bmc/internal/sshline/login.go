@@ -12,6 +12,7 @@ import (
 	"slices"
 	"strings"
 	"sync"
+	"sync/atomic"
 
 	"golang.org/x/crypto/ssh"
 )
@@ -21,8 +22,8 @@ var (
 	ErrRefused = errors.New("the BMC has refused the login over SSH")
 	// ErrNoOtherKey says that the server has shown no host key of a type that is still to be tried.
 	ErrNoOtherKey = errors.New("the BMC has no other SSH host key")
-
-	errBrokenLogin = errors.New("the SSH connection has broken during the login")
+	// ErrHungUp says that the password was sent, and the connection has ended without an answer.
+	ErrHungUp = errors.New("the BMC has hung up during the login over SSH")
 )
 
 // KeyTypes are the types of host key that a server has shown. It shows one key on each connection.
@@ -81,13 +82,14 @@ func Login(
 		return method, err
 	}
 
-	client, channels, requests, err := ssh.NewClientConn(conn, "", cfg)
+	w := &wire{Conn: conn}
+	client, channels, requests, err := ssh.NewClientConn(w, "", cfg)
 	switch {
 	case err == nil:
 	case ctx.Err() != nil:
 		return nil, context.Cause(ctx)
 	case offered && isBroken(err):
-		return nil, errBrokenLogin
+		return nil, ErrHungUp
 	case offered:
 		return nil, ErrRefused
 	case len(*tried) > 0 && hostKey == "":
@@ -97,7 +99,19 @@ func Login(
 	}
 
 	go decline(channels, requests)
-	return &Line{conn: client}, admitOnce() // a server may ask for no password
+	return &Line{conn: client, wire: w}, admitOnce() // a server may ask for no password
+}
+
+// wire notes a broken connection, which the library reports like the orderly end of a session.
+type wire struct {
+	net.Conn
+	broken atomic.Bool
+}
+
+func (w *wire) Read(b []byte) (int, error) {
+	n, err := w.Conn.Read(b)
+	w.broken.Store(err != nil)
+	return n, err
 }
 
 // isBroken reports whether the connection has ended without a word from the server.

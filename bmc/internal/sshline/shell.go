@@ -63,7 +63,7 @@ func (l *Line) enter(ctx context.Context, p bmc.Permit, force bool) (Shell, erro
 	if mayBeTaken {
 		return Shell{}, fmt.Errorf("%w: the BMC's shell has answered %s", bmc.ErrLineTaken, said)
 	}
-	return Shell{}, fmt.Errorf("%w: it has answered %s. Mend that on the BMC, or correct the command in redfish.ssh_shells_file",
+	return Shell{}, fmt.Errorf("%w: it has answered %s. Fix that on the BMC, or correct the command in redfish.ssh_shells_file",
 		errNoAttach, said)
 }
 

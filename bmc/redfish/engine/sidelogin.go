@@ -52,7 +52,7 @@ func (c *Client) BeginSideLogin(
 		c.sideRefusal.CompareAndSwap(nil, &refusal{Refusal: by.Refused})
 	}
 
-	last := cmp.Or(c.sideRefusal.Load(), &refusal{}).Refusal
+	last := c.lastSideRefusal()
 	recent, _ := c.recentRefusals()
 	next := time.Unix(0, recent[0])
 	if last != nil && by.Request == nil && last.Until.After(next) {
@@ -60,7 +60,7 @@ func (c *Client) BeginSideLogin(
 	}
 	if last != nil && time.Now().Before(next) { // others alone do not bar a password that Redfish accepts (A6)
 		c.host.login.release()
-		return nil, fmt.Errorf("the BMC has refused logins, and more could lock its account: "+
+		return nil, fmt.Errorf("the BMC has refused logins or hung up during them, and more could lock its account: "+
 			"check that the account may use SSH. The next try is allowed at %s", next.UTC().Format(time.RFC3339))
 	}
 
@@ -68,12 +68,22 @@ func (c *Client) BeginSideLogin(
 		defer c.host.login.release()
 		switch {
 		case accepted:
-			last = nil
 			c.sideRefusal.Store(nil)
 		case refused:
-			last = c.policy().Refuse(last, time.Now(), lockout.Ordinary)
-			c.sideRefusal.Store(&refusal{Refusal: last})
+			c.refuseSide(lockout.Ordinary)
 		}
-		return last
+		return c.lastSideRefusal()
 	}, nil
+}
+
+// NoteSideHangUp counts a login that the BMC has cut off, before its end is called. Some BMCs refuse in that way,
+// but it may be a restart, so the first pause is short.
+func (c *Client) NoteSideHangUp() { c.refuseSide(lockout.Brief) }
+
+func (c *Client) refuseSide(kind lockout.Kind) {
+	c.sideRefusal.Store(&refusal{Refusal: c.policy().Refuse(c.lastSideRefusal(), time.Now(), kind)})
+}
+
+func (c *Client) lastSideRefusal() *node.Refusal {
+	return cmp.Or(c.sideRefusal.Load(), &refusal{}).Refusal
 }
