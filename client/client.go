@@ -93,7 +93,8 @@ func WithRetry(tries int, pause time.Duration) Option {
 }
 
 // WithFallback names further conductors of the same cluster; their URLs may differ from the first in host and port only. A request
-// moves on when it gets no connection, and a GET also after a broken connection or a 503. No change is made twice.
+// moves on from a conductor that takes no connection, is silent or has no quorum, and a GET also after a broken connection or a 503.
+// No change is made twice. To tell a silent conductor from a slow request, the client asks for /readyz.
 func WithFallback(urls ...string) Option { return func(c *Client) { c.fallback = urls } }
 
 // WithExtensions requests Ferrite's node fields beyond Ironic's API, like power_confirmed_at. RawNode and RawNodes return them.

@@ -18,6 +18,7 @@ import (
 
 	"ferrite/internal/ctxtime"
 	"ferrite/internal/errcode"
+	"ferrite/internal/failover"
 )
 
 const (
@@ -137,7 +138,8 @@ func brokeOff(err error) bool {
 	if answer, ok := errors.AsType[*Error](err); ok {
 		return answer.Status == http.StatusBadGateway || answer.Status == http.StatusGatewayTimeout
 	}
-	return errors.Is(err, io.EOF) || errors.Is(err, io.ErrUnexpectedEOF) || errors.Is(err, syscall.ECONNRESET)
+	return errors.Is(err, io.EOF) || errors.Is(err, io.ErrUnexpectedEOF) || errors.Is(err, syscall.ECONNRESET) ||
+		errors.Is(err, failover.ErrSilent)
 }
 
 func leavesOutcomeOpen(err error) bool {

@@ -14,5 +14,7 @@
 //
 // # Failure
 //
-// A request that may have reached a server is repeated only if it is a GET. When no server answers, the error names each.
+// A request that may have reached a server is repeated only if it is a GET, or if the server says that it has changed
+// nothing. A request may take any time while its server answers probes. A stale answer is returned only if no other
+// server is ready. When no server answers, the error names each.
 package failover

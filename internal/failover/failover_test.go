@@ -60,7 +60,11 @@ func TestOnlySafeRequestsMoveOn(t *testing.T) {
 				}
 				return net.Dial("tcp", server.Listener.Addr().String())
 			}}
-			spread := &transport{next: next, hosts: []string{"first", "second"}, timeout: time.Minute}
+			spread := New(next, []string{"first", "second"}).(*transport)
+			spread.timeout = time.Minute
+			for _, s := range spread.servers {
+				s.heard.Store(new(time.Now().Add(time.Hour))) // so that no probe is counted
+			}
 			if row.first == "hangs" {
 				spread.timeout = 50 * time.Millisecond
 			}

@@ -1,0 +1,33 @@
+// Copyright 2026 The Ferrite Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package cluster
+
+import (
+	"fmt"
+	"net/http"
+	"net/http/httptest"
+	"testing"
+
+	"github.com/stretchr/testify/require"
+
+	"ferrite/cmd/ferrite/internal/cmdutil"
+)
+
+func TestStatusPrefersAConductorWithAQuorum(t *testing.T) {
+	serve := func(name string, status int, quorum bool) string {
+		server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
+			w.WriteHeader(status)
+			fmt.Fprintf(w, `{"conductor": %q, "quorum": %t}`, name, quorum)
+		}))
+		t.Cleanup(server.Close)
+		return server.URL + ","
+	}
+	cut, busy, sound := serve("cut", 200, false), serve("busy", 503, false), serve("sound", 200, true)
+
+	for urls, want := range map[string]string{cut + busy + sound: "sound", cut + busy: "cut"} {
+		s, err := newClusterClient(&cmdutil.API{URL: urls}).status(t.Context())
+		require.NoError(t, err)
+		require.Equal(t, want, s.Conductor)
+	}
+}
