@@ -34,6 +34,7 @@ func (f viewpoint) facts(n *node.Node, m node.Msg) node.Facts {
 	x.BootServers = f.bootServers(n)
 	x.Unconfirmed = f.unconfirmed(n, x.Trust)
 	x.NoGaveUpNote = f.cfg.HasFeature != nil && !f.cfg.HasFeature(clusterversion.GaveUpNotes)
+	x.KeepsAddresses = f.cfg.HasFeature == nil || f.cfg.HasFeature(clusterversion.FormerAddresses)
 	if x.Shared == "" {
 		x.Unsure = f.cfg.Machines.Unsure()
 	}

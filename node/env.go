@@ -97,6 +97,7 @@ type Facts struct {
 	Disks             []any           // of the inventory; known only where the rules need them, and the node has no record of its disks
 	RemembersTenants  bool            // has no effect; 0.7.0 has exported it
 	NoGaveUpNote      bool            // SyncSample: the cluster's version does not allow NoteGaveUp yet
+	KeepsAddresses    bool            // the cluster's version allows FormerNetworkKey
 	VerifySteps       []StepSpec      // run at the end of manage from enroll
 	ChildrenOn        []string        // UUIDs of the children that are on and have their power from this node
 	RamdiskInvalid    string          // why no agent can be booted on the machine, "" = one can

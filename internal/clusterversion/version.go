@@ -45,8 +45,11 @@ var OneReason = Feature{Name: "ending one of a node's reasons for maintenance", 
 // ConsoleProblems stores a problem for a console that stays down. A member of 0.7.0 would never end it.
 var ConsoleProblems = Feature{Name: "listing a console that stays down as a problem", Needs: V6}
 
+// FormerAddresses stores the addresses of an instance whose teardown has failed. A member of 0.7.0 would never free them.
+var FormerAddresses = Feature{Name: "keeping an address taken after a failed teardown", Needs: V6}
+
 // features are those that need more than the Floor.
-var features = []Feature{GaveUpNotes, OneReason, ConsoleProblems}
+var features = []Feature{GaveUpNotes, OneReason, FormerAddresses, ConsoleProblems}
 
 // Has reports whether a cluster of this version may use a feature.
 func (v Version) Has(f Feature) bool { return v >= f.Needs }

@@ -21,6 +21,7 @@ func (s *step) commit() (node.Decision, error) {
 	s.n.SettleHolds() // the guard and the caution may have added one; the maintenance is final from here on
 	s.settleUse()
 	if s.old != nil {
+		s.keepFormerNetwork()
 		s.settleMachine()
 		s.announcePower()
 	}

@@ -51,6 +51,22 @@ func keepUse(n *node.Node, old *node.Node) {
 	n.Reinstalls = deploys && old != nil && old.Deployed()
 }
 
+// keepFormerNetwork runs in every commit. It keeps an instance's addresses until a teardown or a rebuild has succeeded.
+func (s *step) keepFormerNetwork() {
+	n := s.n
+	tearsDown := n.ProvisionState == node.Deleting || n.ProvisionState == node.ErrorState
+	if !tearsDown && !n.Reinstalls {
+		n.DriverInternalInfo = node.Without(n.DriverInternalInfo, node.FormerNetworkKey)
+		return
+	}
+
+	network := s.old.InstanceInfo["network_data"]
+	forgets := tearsDown && network != nil && n.InstanceInfo["network_data"] == nil
+	if forgets && s.env.Facts.KeepsAddresses {
+		n.DriverInternalInfo = node.With(n.DriverInternalInfo, node.FormerNetworkKey, network)
+	}
+}
+
 // keepMarkTimes runs in every commit. A protection that the record had without a time keeps none.
 func keepMarkTimes(n *node.Node, old *node.Node, now time.Time) {
 	var buffers [2][4]protection.Protection

@@ -153,8 +153,12 @@ func (c Caller) holderOf(ip netip.Addr, n *node.Node) (name string) {
 	c.Reader.Nodes(nil, func(other *node.Node) bool {
 		isNeighbour := other.UUID != n.UUID && other.PlacedOwner == n.PlacedOwner
 		hasIt := isNeighbour && slices.ContainsFunc(hostaddr.Held(other.NetworkData, other.InstanceInfo), isIP)
-		if hasIt && c.Require(policy.Must("node:get"), TargetOf(other)) == nil {
+		hadIt := isNeighbour && slices.ContainsFunc(hostaddr.Addresses(other.FormerNetwork()), isIP)
+		if (hasIt || hadIt) && c.Require(policy.Must("node:get"), TargetOf(other)) == nil {
 			name = cmp.Or(other.Name, other.UUID)
+			if !hasIt {
+				name += ", whose system may still run after a failed teardown: undeploy that node again, or choose another address"
+			}
 		}
 		return name == ""
 	})
