@@ -48,6 +48,7 @@ func TestTargetsFollowTheCallersRights(t *testing.T) {
 	c.rewrite(privateID, func(n *node.Node) { n.NetworkData = staticAddress("192.0.2.2") })
 	c.rewrite(sharedID, func(n *node.Node) {
 		n.NetworkData, n.Extra = staticAddress("192.0.2.1"), map[string]any{"rack": "r7"}
+		n.InstanceName = "db-b"
 		n.InstanceInfo = map[string]any{hostaddr.InstanceKey: staticAddress("192.0.2.9")}
 	})
 
@@ -58,7 +59,7 @@ func TestTargetsFollowTheCallersRights(t *testing.T) {
 
 	assert.JSONEq(t, `[{"targets":["192.0.2.9"],"labels":{
 		"__meta_ferrite_uuid":"`+sharedID+`","__meta_ferrite_name":"shared","__meta_ferrite_extra_rack":"r7",
-		"__meta_ferrite_provision_state":"enroll","__meta_ferrite_maintenance":"false"}}]`,
+		"__meta_ferrite_instance_name":"db-b","__meta_ferrite_provision_state":"enroll","__meta_ferrite_maintenance":"false"}}]`,
 		c.want(200, "GET", targetsPath+"fields=bmc,extra.rack", "", c.as("reader@green")).text)
 	c.want(403, "GET", targetsPath+"fields=drift", "", c.as("reader@green"))
 }

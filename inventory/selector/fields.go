@@ -51,7 +51,7 @@ var fields = []Field{
 	{Name: "description", Title: "Description", InAnsible: true, text: func(n *node.Node) string { return redact.URLSecrets(n.Description) }},
 	{Name: "owner", Title: "Owner", InAnsible: true, text: func(n *node.Node) string { return n.PlacedOwner }},
 	{Name: "lessee", Title: "Lessee", text: func(n *node.Node) string { return n.Lessee }},
-	{Name: "instance_name", Title: "Instance", text: func(n *node.Node) string { return redact.URLSecrets(n.InstanceName) }},
+	{Name: "instance_name", Title: "Instance", InAnsible: true, text: func(n *node.Node) string { return redact.URLSecrets(n.InstanceName) }},
 	{Name: "instance_uuid", Title: "Instance UUID", text: func(n *node.Node) string { return strings.ToLower(n.InstanceUUID) }, normalize: strings.ToLower},
 
 	{Name: "maintenance", Title: "Maintenance", InAnsible: true, text: func(n *node.Node) string { return strconv.FormatBool(n.Maintenance) }, normalize: strings.ToLower, allowed: truths},

@@ -74,6 +74,7 @@ func (v *Inventory) enter(n map[string]any, ports []map[string]any) (string, map
 	extra := objectOf(n["extra"])
 	v.join(name, "state", n["provision_state"])
 	v.join(name, "class", n["resource_class"])
+	v.join(name, "instance", n["instance_name"]) // a tenant chooses it, so it must not name any other group
 	v.join(name, "site", extra["site"])
 	v.join(name, "rack", extra["rack"])
 	for _, trait := range listOf(n["traits"]) {

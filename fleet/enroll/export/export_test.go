@@ -104,6 +104,18 @@ func TestAnsibleEvaluatesNoTextOfAUser(t *testing.T) {
 	require.Equal(t, extra, extraInAnsible(t, dir, "live"))
 }
 
+func TestAnInstancesNameIsAGroupAndAVariable(t *testing.T) {
+	n := nodeWith("r02n14", nil)
+	n["instance_name"] = "db-b"
+	inventory := export.NewScriptInventory(drivers)
+	inventory.Add(n, nil)
+
+	var out bytes.Buffer
+	require.NoError(t, inventory.Write(&out))
+	require.Contains(t, out.String(), `"instance_db_b":{"hosts":["r02n14"]}`)
+	require.Contains(t, out.String(), `"ferrite_instance_name":"db-b"`)
+}
+
 // extraInAnsible returns the variable ferrite_extra of the host 007, as a task sees it.
 func extraInAnsible(t *testing.T, dir, inventory string) any {
 	t.Helper()

@@ -25,7 +25,7 @@ const (
 )
 
 var (
-	usualLabels = []string{"name", "provision_state", "maintenance", "resource_class"}
+	usualLabels = []string{"name", "instance_name", "provision_state", "maintenance", "resource_class"}
 	notInLabel  = regexp.MustCompile(`[^a-z0-9_]+`)
 )
 
