@@ -75,6 +75,12 @@ type Member struct {
 
 	Trouble *Trouble `json:"trouble,omitempty"` // nil = its disk and data are sound, or it does not say
 
+	Behind            bool  `json:"behind,omitempty"`              // it has lacked a revision for two seconds
+	SnapshotBytes     int64 `json:"snapshot_bytes,omitempty"`      // size of the snapshot that it is being sent
+	SnapshotSentBytes int64 `json:"snapshot_sent_bytes,omitempty"` // how much of that has been sent
+
+	DrainedItself bool `json:"drained_itself,omitempty"` // because it cannot read BMCs that the others read
+
 	CertificateEnds   *time.Time `json:"certificate_ends,omitempty"`   // expiry of the certificate that it presents to peers; nil = none or unknown
 	CertificateRenews bool       `json:"certificate_renews,omitempty"` // it renews that certificate itself, and is not overdue
 }

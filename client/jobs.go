@@ -91,8 +91,9 @@ type JobNode struct {
 	Unchanged  bool      `json:"unchanged,omitempty"` // it has succeeded without a request: it had the wanted firmware
 	Status     int       `json:"status,omitempty"`    // of a refused request
 	Error      string    `json:"error,omitempty"`
-	Code       string    `json:"code,omitempty"`  // of a node that has not succeeded; see CodeOf
-	Retry      string    `json:"retry,omitempty"` // see RetryOf
+	Message    string    `json:"message,omitempty"` // Error in an operator's words, if those differ
+	Code       string    `json:"code,omitempty"`    // of a node that has not succeeded; see CodeOf
+	Retry      string    `json:"retry,omitempty"`   // see RetryOf
 	FinishedAt time.Time `json:"finished_at,omitzero"`
 }
 

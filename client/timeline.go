@@ -17,7 +17,9 @@ type TimelineEvent struct {
 	Revision  uint64    `json:"revision"` // events of one commit share it
 	Kind      string    `json:"kind"`     // request, operation, provision, power, maintenance, bmc, takeover or history
 	Text      string    `json:"text,omitempty"`
-	From      string    `json:"from,omitempty"` // of a transition or takeover
+	Message   string    `json:"message,omitempty"` // Text in an operator's words, if those differ
+	Step      string    `json:"step,omitempty"`    // the words for the step that begins
+	From      string    `json:"from,omitempty"`    // of a transition or takeover
 	To        string    `json:"to,omitempty"`
 	Failed    bool      `json:"failed"`
 	Conductor string    `json:"conductor"`

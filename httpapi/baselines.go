@@ -58,7 +58,7 @@ func baselineRoutes() []route {
 		doc: openapi.NoContent("Delete a baseline", nil),
 	}, {
 		method: get, path: "/x/drift", rule: getBaseline, handle: withBaselines(showDrift), rank: node.RankBulk,
-		doc: openapi.OK("Compare nodes with their baselines", openapi.For[baseline.Report]("DriftReport"), "baseline", "selector"),
+		doc: openapi.OK("Compare nodes with their baselines", driftSchema(), "baseline", "selector"),
 	}, {
 		method: get, path: "/x/nodes/{node}/baseline", rule: getBaseline, handle: withBaselines(withNode(captureBaseline)),
 		doc: openapi.OK("Describe a node as a baseline", openapi.For[baseline.Captured]("CapturedBaseline")),
@@ -211,3 +211,9 @@ func baselinesChangedAt(baselines Baselines, selectors []string) func() node.Rev
 }
 
 func isOfBaselines(f selector.Field) bool { return f.Source == selector.Baselines }
+
+func driftSchema() openapi.Schema {
+	report := openapi.For[baseline.Report]("DriftReport")
+	report = openapi.WithText(report, "nodes", "baselines", "states")
+	return openapi.WithText(report, "nodes", "baselines", "findings")
+}

@@ -37,6 +37,22 @@ func Partial[T any](title string) Schema {
 	})
 }
 
+// WithText adds a member of type string to the entries of nested lists in a schema from For. For overlooks a field
+// that has the name of the embedded type that it belongs to.
+func WithText(derived Schema, member string, lists ...string) Schema {
+	return Lazy(func() Schema {
+		s := derived[builder].(func() Schema)()
+		members := s["properties"].(Schema)
+		for _, name := range lists {
+			entry := members[name].(Schema)["items"].(Schema)
+			members = entry["properties"].(Schema)
+		}
+
+		members[member] = Schema{"type": "string"}
+		return s
+	})
+}
+
 func derive[T any](title string) (s Schema) {
 	derived, err := jsonschema.For[T](&jsonschema.ForOptions{
 		TypeSchemas: map[reflect.Type]*jsonschema.Schema{

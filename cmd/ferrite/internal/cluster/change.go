@@ -169,9 +169,9 @@ func (w *clusterClient) drained(c *cobra.Command, m client.Member, api *client.C
 // whenToStop is the advice for a drained member. Writes need its vote while another voter is behind and there is none to spare.
 func whenToStop(s *client.Cluster, drained client.Member) string {
 	if s.Survives == 0 && (drained.Role == "leader" || drained.Role == "voter") {
-		for _, name := range membersWith(s, "behind") {
-			if name != drained.Name {
-				return fmt.Sprintf("stop it only after \"ferrite cluster wait %s\", because that conductor is behind the log", ui.Plain(name))
+		for _, m := range s.Members {
+			if m.Behind && m.Name != drained.Name {
+				return fmt.Sprintf("stop it only after \"ferrite cluster wait %s\", because that conductor is behind the log", ui.Plain(m.Name))
 			}
 		}
 	}

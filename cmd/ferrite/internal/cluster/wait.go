@@ -6,7 +6,6 @@ package cluster
 import (
 	"cmp"
 	"context"
-	"encoding/json"
 	"fmt"
 	"slices"
 	"strings"
@@ -85,25 +84,9 @@ func (w *clusterClient) wait(c *cobra.Command, names []string, timeout time.Dura
 // behind is how many revisions a conductor may lag and still count as caught up: writes continue while it is queried.
 const behind = 1000
 
-// membersWith names the members for which the server sets a flag that client.Member lacks.
-func membersWith(s *client.Cluster, flag string) (names []string) {
-	var doc struct {
-		Members []map[string]any `json:"members"`
-	}
-	_ = json.Unmarshal(s.Raw, &doc) // the client has parsed it already
-	for _, m := range doc.Members {
-		if set, _ := m[flag].(bool); set {
-			names = append(names, fmt.Sprint(m["name"]))
-		}
-	}
-	return names
-}
-
 // lacking returns why the named conductors, or all conductors and the quorum, are not ready; "" = they are.
 func lacking(s *client.Cluster, names []string) string {
 	var out []string
-	lagging := membersWith(s, "behind")
-	aside := membersWith(s, "drained_itself")
 	for _, name := range wanted(s, names) {
 		m, ok := s.Member(name)
 		switch {
@@ -113,7 +96,7 @@ func lacking(s *client.Cluster, names []string) string {
 			out = append(out, name+" is gone: start it, and check its log (journalctl -u ferrite)")
 		case m.Problem != "":
 			out = append(out, problemOf(m))
-		case slices.Contains(aside, name):
+		case m.DrainedItself:
 			out = append(out, name+` has drained itself until it can read its BMCs: "ferrite cluster members" says why`)
 		case m.State == client.StateDraining || m.State == client.StateCordoned:
 			out = append(out, fmt.Sprintf("%s is %s: a restart ends that, or \"ferrite cluster uncordon %s\"", name, m.State, name))
@@ -121,7 +104,7 @@ func lacking(s *client.Cluster, names []string) string {
 			out = append(out, name+" is "+m.State)
 		case m.Role == "joining":
 			out = append(out, name+" is not in the log yet")
-		case m.Lag > behind || slices.Contains(lagging, name):
+		case m.Lag > behind || m.Behind:
 			out = append(out, name+" is catching up with the log")
 		}
 	}
