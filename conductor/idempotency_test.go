@@ -39,6 +39,7 @@ func (k keyedRequest) send(t *testing.T, c *Conductor) keyedAnswer {
 	t.Helper()
 	q, _ := http.NewRequest(k.method, c.APIURL()+"/v1/"+k.path, strings.NewReader(k.body))
 	q.Header.Set("X-OpenStack-Ironic-API-Version", "latest")
+	q.Header.Set("Accept", "application/problem+json")
 	if k.key != "" {
 		q.Header.Set("Idempotency-Key", k.key)
 	}
@@ -164,6 +165,7 @@ func TestWhatAKeyRefuses(t *testing.T) { // R6
 		assert.Equal(t, "replayed", power(`"k"`, "n1", "power on").fate)
 		assert.Equal(t, 422, power("k", "n1", "power off").status)
 		assert.Equal(t, 422, power("k", "n2", "power on").status)
+		assert.Contains(t, power("k", "n2", "power on").body, `"Unprocessable Content"`)
 		assert.Equal(t, keyedAnswer{status: 202, location: "/v1/nodes/n1/states", fate: "ignored"}, power(`""`, "n1", "power on"))
 		assert.Equal(t, 400, power(strings.Repeat("k", 256), "n1", "power on").status)
 		assert.Equal(t, keyedAnswer{status: 202, location: "/v1/nodes/n1/states"}, power("", "n1", "power off"))

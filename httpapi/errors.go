@@ -157,6 +157,7 @@ func (r *request) fail(err error) {
 	e.Text = shortened(e.Text)
 	code := codeOf(err)
 	setCode(r.ctx, code)
+	r.ctx.Response.Header.Add("Vary", "Accept")
 	if r.acceptsDetails() {
 		r.answerDetails(e.Status, code, e.Text)
 		return

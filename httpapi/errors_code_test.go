@@ -49,6 +49,7 @@ func TestOnlyAClientThatAsksGetsProblemDetails(t *testing.T) {
 	} {
 		a := w.want(404, "GET", "/v1/nodes/n1", "", "Accept: "+accept)
 		assert.Equal(t, "Node n1 could not be found.", a.fault(t)["faultstring"])
+		assert.Contains(t, a.Header.Values("Vary"), "Accept")
 		assert.Contains(t, a.Header.Get("Ferrite-Hint"), "X-OpenStack-Ironic-API-Version")
 	}
 

@@ -66,6 +66,10 @@ func (r *request) answerDetails(status int, code, text string) {
 	}
 
 	title := http.StatusText(status)
+	if status == http.StatusUnprocessableEntity {
+		title = "Unprocessable Content" // net/http has the name from before RFC 9110
+	}
+
 	_ = r.marshal(status, wire.ErrorDetails{ // texts and a number always encode
 		Type: "about:blank", Title: title, Status: status, Detail: cmp.Or(text, title),
 		Code: code, Retry: errcode.RetryOf(code), RequestID: r.id,
