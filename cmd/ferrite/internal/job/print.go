@@ -53,6 +53,9 @@ func printJobs(out io.Writer, jobs []*client.Job, form string) error {
 
 func printJob(out io.Writer, j *client.Job, nodes []*client.JobNode, form string) error {
 	if form != "table" {
+		for _, n := range nodes {
+			n.Message = "" // it is for people
+		}
 		return ui.Print(out, struct {
 			*client.Job
 			Nodes []*client.JobNode `json:"nodes"`

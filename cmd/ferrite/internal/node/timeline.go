@@ -42,14 +42,14 @@ beginning of the ID, which is enough for --request. It words steps and requests 
 				return err
 			} else if !batch.NamesOne(c, args) {
 				return m.Read(c, "timeline", names, timelineColumns, func(ctx context.Context, name string) (rows []batch.Row, _ []string, _ error) {
-					events, err := api.Timeline(ctx, name, q)
+					events, err := readTimeline(ctx, api, name, q)
 					for _, e := range events {
 						rows = append(rows, batch.Row{Value: e, Cells: timelineCells(e)})
 					}
 					return rows, nil, cmdutil.Explain(err, a)
 				})
 			}
-			switch events, err := api.Timeline(c.Context(), args[0], q); {
+			switch events, err := readTimeline(c.Context(), api, args[0], q); {
 			case err != nil:
 				return cmdutil.Explain(err, a)
 			case m.Output != "table":
@@ -66,6 +66,15 @@ beginning of the ID, which is enough for --request. It words steps and requests 
 	f.IntVar(&q.Limit, "limit", 0, "only this many of the newest events")
 	m.BindRead(c)
 	return c
+}
+
+// readTimeline drops the conductor's words for people: -o json is for programs, and the table has its own.
+func readTimeline(ctx context.Context, api *client.Client, name string, q client.TimelineQuery) ([]client.TimelineEvent, error) {
+	events, err := api.Timeline(ctx, name, q)
+	for i := range events {
+		events[i].Message, events[i].Step = "", ""
+	}
+	return events, err
 }
 
 var timelineColumns = []string{"Time (UTC)", "Request", "Conductor", "Kind", "Event"}
