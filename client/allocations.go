@@ -19,6 +19,8 @@ type Allocation struct {
 	Owner          string   `json:"owner,omitempty"`
 	Selector       string   `json:"selector,omitempty"` // makes ResourceClass optional; answers do not show it
 
+	Extra map[string]any `json:"extra,omitempty"`
+
 	// The service sets these.
 	State     string `json:"state,omitempty"` // "allocating", "active" or "error"
 	NodeUUID  string `json:"node_uuid,omitempty"`

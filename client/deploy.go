@@ -68,6 +68,11 @@ type Deployment struct {
 
 	OtherReader bool `json:"other_reader,omitempty"` // UserData is not for cloud-init, Ignition or Talos, and is passed on unchecked
 
+	Configdrive any `json:"configdrive,omitempty"` // the whole drive, as in a provision request: a URL, a packed image or an object
+
+	// Fresh makes Rebuild keep neither the instance's config drive nor its network. A conductor before 0.8.0 answers 400.
+	Fresh bool `json:"fresh,omitempty"`
+
 	Installer *Installer `json:"installer,omitempty"` // replaces Image; Hostname and IP then fill its placeholders
 
 	// These carry IP, or else the node's own address, or else DHCP. They end with the instance. A conductor before 0.4.0 answers 400.
@@ -99,13 +104,30 @@ type Deployed struct {
 	Addresses []string `json:"addresses"`
 	Connect   string   `json:"connect"` // an ssh command; "" = no address is known
 	Warnings  []string `json:"warnings"`
+
+	ImageUnread bool `json:"image_unread,omitempty"` // of a dry run: the image's web server has not given it to the conductor
 }
 
 // Deploy begins to install a node that is available or whose deployment has failed. WaitProvision waits for the end. Status 412 says that
 // somebody else has changed the node meanwhile, and that nothing was begun.
 func (c *Client) Deploy(ctx context.Context, ident string, d Deployment) (*Deployed, error) {
+	return c.keyed(ctx).install(ctx, extensionPath(ident, "deploy"), d)
+}
+
+// Rebuild begins to overwrite the root disk of an instance, and keeps its other disks. It takes neither RootDisk nor Installer.
+func (c *Client) Rebuild(ctx context.Context, ident string, d Deployment) (*Deployed, error) {
+	return c.keyed(ctx).install(ctx, extensionPath(ident, "rebuild"), d)
+}
+
+// CheckDeployment is a dry run of Deploy for the time when the node is free. replaces is "", or the UUID of another node
+// whose address will be free by then. A conductor before 0.8.0 answers with the code unknown_route.
+func (c *Client) CheckDeployment(ctx context.Context, ident, replaces string, d Deployment) (*Deployed, error) {
+	return c.install(ctx, extensionPath(ident, "check/deploy")+"?replaces="+url.QueryEscape(replaces), d)
+}
+
+func (c *Client) install(ctx context.Context, path string, d Deployment) (*Deployed, error) {
 	out := new(Deployed)
-	if err := c.keyed(ctx).call(ctx, http.MethodPost, extensionPath(ident, "deploy"), d, out); err != nil {
+	if err := c.call(ctx, http.MethodPost, path, d, out); err != nil {
 		return nil, err
 	}
 	return out, nil

@@ -22,6 +22,8 @@ import (
 const (
 	deployPath  = "/x/nodes/{node}/deploy"
 	rebuildPath = "/x/nodes/{node}/rebuild"
+
+	checkDeployPath = "/x/nodes/{node}/check/deploy"
 )
 
 func deployRoutes() []route {
@@ -39,6 +41,9 @@ func deployRoutes() []route {
 			Or(http.StatusOK),
 
 		keyed: true,
+	}, {
+		method: post, path: checkDeployPath, rule: policy.Must("node:set_provision_state"), handle: strict(installNode), asks: true, rank: node.RankCommand,
+		doc: openapi.Call("Check a deployment for the time when the node is free", http.StatusOK, request, answer, "replaces"),
 	}, {
 		method: get, path: "/x/images", rule: policy.Must("image:get"), handle: strict(withCatalog(listImages)),
 		doc: openapi.OK("List named images", openapi.For[imageList]("Images")),
@@ -138,7 +143,7 @@ func parseInstallation(value any, rebuild, several bool) (instance.Request, erro
 	return q, nil
 }
 
-// installNode is POST /v1/x/nodes/{node}/deploy and /rebuild.
+// installNode is POST /v1/x/nodes/{node}/deploy, /rebuild and /check/deploy.
 func installNode(r *request) error {
 	args, err := wire.DecodeObject(r.ctx.PostBody())
 	if err := cmp.Or(err, r.checkBesideDrive(args)); err != nil {
@@ -153,6 +158,10 @@ func installNode(r *request) error {
 	n, err := r.theNode()
 	if err != nil {
 		return err
+	}
+
+	if r.route.path == checkDeployPath {
+		return checkDeployment(r, n, q)
 	}
 
 	caller, keyed := r.caller(), r.key != nil && !q.DryRun
@@ -172,6 +181,15 @@ func installNode(r *request) error {
 	}
 	r.location("/v1/nodes/" + n.UUID + "/states")
 	return r.marshal(http.StatusAccepted, answer)
+}
+
+func checkDeployment(r *request, n *node.Node, q instance.Request) error {
+	q.Replaces, _ = r.arg("replaces")
+	answer, err := ops.CheckDeployment(context.Background(), r.caller(), ops.Installation{Node: n.UUID, Request: q})
+	if err != nil {
+		return err
+	}
+	return r.document(answer)
 }
 
 func install(ctx context.Context, c ops.Caller, n *node.Node, q instance.Request) (instance.Answer, error) {

@@ -83,6 +83,20 @@ func TestDeploymentNeedsTheRightsOfItsParts(t *testing.T) {
 	assert.Equal(t, before, c.store.Applied())
 }
 
+func TestACheckTakesItsNodeAsFreeAndNeedsTheSameRights(t *testing.T) {
+	c := newImageCloud(t)
+	c.rewriteShared(func(n *node.Node) { n.ProvisionState, n.Maintenance = node.Active, true })
+	before, lessee := c.store.Applied(), c.as("manager@green")
+	check := "/v1/x/nodes/shared/check/deploy"
+
+	c.want(400, "POST", sharedDeploy, `{"image":"os","dry_run":true}`, lessee)
+	c.want(200, "POST", check, `{"image":"os"}`, lessee)
+	assert.Contains(t, c.want(400, "POST", check, `{"image":"oss"}`, lessee).text, "no image is named")
+	assert.Contains(t, c.want(403, "POST", check, `{"image":"os","ip":"192.0.2.7/24"}`, lessee).text, "network_data")
+	c.want(403, "POST", check, `{"image":"os"}`, c.as("reader@green"))
+	assert.Equal(t, before, c.store.Applied())
+}
+
 // stallingCatalog holds up one reading of the named images once it is armed.
 type stallingCatalog struct {
 	persistence.Store

@@ -61,7 +61,7 @@ func (r *request) checkBody() error {
 // readLargeBody reads the body of an authorized provision request. That can take minutes, so the replica, a token and the policy
 // are checked again.
 func (r *request) readLargeBody() (err error) {
-	if !slices.Contains([]string{provisionPath, deployPath, rebuildPath}, r.route.path) { // another path with the same end
+	if !slices.Contains([]string{provisionPath, deployPath, rebuildPath, checkDeployPath}, r.route.path) { // another path with the same end
 		return limits.ErrDriveSize
 	}
 	project := r.who.Project

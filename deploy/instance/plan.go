@@ -62,6 +62,8 @@ type Outcome struct {
 type Answer struct {
 	Outcome
 	Image diskimage.Content `json:"image"` // as the plan knows it
+
+	ImageUnread bool `json:"image_unread,omitempty"` // of a dry run: the image's web server has not given it to the conductor
 }
 
 // Plan is a deployment of one node. It holds only for the version of the node that it was made from.
@@ -97,6 +99,9 @@ func (q Request) Plan(image Image, m Machine) (p Plan, err error) {
 	if err := q.Admit(m.Node); err != nil {
 		return p, err
 	}
+	if q.Fresh {
+		m.Node = p.dropFirstBoot(m.Node)
+	}
 	if q.Configdrive != nil {
 		p.Drive = q.Configdrive
 		m.Node = m.WithDrive(q.Configdrive)
@@ -117,6 +122,7 @@ func (q Request) Plan(image Image, m Machine) (p Plan, err error) {
 	} else {
 		if !m.OwnSteps {
 			p.Warnings = append(p.Warnings, unseen...)
+			p.ImageUnread = q.DryRun && isWeb(image.URL) && !m.Image.Seen
 		}
 		if err := p.chooseDisk(q, m); err != nil {
 			return p, err
@@ -139,6 +145,18 @@ func (q Request) Plan(image Image, m Machine) (p Plan, err error) {
 		p.Warnings = append(p.Warnings, "the address is not written to a config drive, so it holds only with a DHCP reservation or your own network_data")
 	}
 	return p, err
+}
+
+// dropFirstBoot removes the config drive and the network of an instance, and returns its node without them.
+func (p *Plan) dropFirstBoot(n *node.Node) *node.Node {
+	n = n.Clone()
+	for _, key := range []string{"configdrive", hostaddr.InstanceKey} {
+		if _, had := n.InstanceInfo[key]; had {
+			p.Patch = append(p.Patch, Op{"remove", "/instance_info/" + key, nil})
+			n.InstanceInfo = node.Without(n.InstanceInfo, key)
+		}
+	}
+	return n
 }
 
 // setNetwork returns the network_data of the instance, and records it if the request sets it.

@@ -96,7 +96,10 @@ func (q Request) Digests(n *node.Node) string {
 	}
 	all.Del("kernel_arguments")
 	all.Del("answer_file")
-	if q.MakesDrive() || q.Configdrive != nil {
+	if q.Fresh {
+		maps.DeleteFunc(all, func(field string, _ []string) bool { return field != "root_disk" })
+	}
+	if q.Fresh || q.MakesDrive() || q.Configdrive != nil {
 		all.Del("ssh_keys")
 		all.Del("user_data")
 		all.Del("configdrive")
@@ -145,7 +148,7 @@ func differences(a, b url.Values) []string {
 func (q Request) mayDiffer(n *node.Node) bool {
 	first := storedDigests(n)
 	if len(first) == 0 {
-		return q.MakesDrive() || q.RootDisk != "" || q.Installer != nil
+		return q.MakesDrive() || q.Configdrive != nil || q.RootDisk != "" || q.Installer != nil
 	}
 	return q.hasPackedDrive() || first.Get("configdrive") == packed
 }

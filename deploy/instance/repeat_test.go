@@ -91,3 +91,8 @@ func TestAPackedDriveGetsAWarningInPlaceOfAComparison(t *testing.T) {
 	_, err := image.Plan(tiny, after(Request{}))
 	require.ErrorContains(t, err, "differs in configdrive;")
 }
+
+func TestAFreshRebuildKeepsOnlyTheDigestOfTheRootDisk(t *testing.T) {
+	m := after(Request{RootDisk: "sda", Hostname: "www", VLAN: 7}, Request{Rebuild: true, Fresh: true})
+	require.Empty(t, requireUnchanged(t, Request{RootDisk: "sda"}, m))
+}

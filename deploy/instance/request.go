@@ -44,12 +44,16 @@ type Request struct {
 
 	Configdrive any `json:"configdrive,omitempty"` // the user's own, as in a provision request
 
+	Fresh bool `json:"fresh,omitempty"` // a rebuild keeps neither the instance's config drive nor its network
+
 	SpareReserved bool `json:"spare_reserved,omitempty"` // a node with an instance_uuid refuses the deployment
 	SkipInstalled bool `json:"skip_installed,omitempty"` // in a job, a node that has the image already counts as done
 	Seen          Seen `json:"seen,omitzero"`
 
 	Rebuild  bool `json:"-"` // the node keeps its instance and its other disks; the route or the job says so
 	Abridged bool `json:"-"` // it is for a plan, to which clients send no keys, user data, network or answers
+
+	Replaces string `json:"-"` // in a check: the UUID of a node whose instance will have ended, so that its address is free
 }
 
 // Found is what the sender of a request has found out about the image at its URL.
@@ -89,6 +93,8 @@ func (q Request) Check(several bool) error {
 	switch {
 	case q.Rebuild && (q.RootDisk != "" || q.Installer != nil):
 		return errors.New("a rebuild writes an image to the disk that got the last one: leave root_disk and installer out")
+	case q.Fresh && !q.Rebuild:
+		return errors.New("fresh is for a rebuild: leave it out")
 	case q.KeepsImage() && cmp.Or(q.Checksum, q.Format) != "":
 		return errors.New("checksum and format describe the URL of a new image: add that, or leave them out")
 	case q.Configdrive != nil && (q.MakesDrive() || q.Installer != nil):

@@ -97,15 +97,11 @@ func (c Caller) installOnce(ctx context.Context, q Installation) (instance.Answe
 	}
 
 	asked := m.Changed(n)
-	if err := cmp.Or(c.GuardNodeURLs(n, asked), c.GuardProvisionURLs(asked, m, false)); err != nil {
+	if err := c.guardInstallation(n, asked, m); err != nil {
 		return answer, err
 	}
-	if i := m.Installer; i != nil {
-		flows := c.Hardware.Plan(asked, node.SetProvision{Verb: m.Verb, Installer: i})
-		if err := cmp.Or(c.guardArgument("the installer", []any{i.Kernel, i.Initrd, i.ISO}), flows.Refusal()); err != nil {
-			return answer, err
-		}
-		i.Secret = rand.Text()
+	if m.Installer != nil {
+		m.Installer.Secret = rand.Text()
 	}
 
 	release, err := c.Reserve(n, func() int { return quota.Growth(n, asked) })
@@ -125,6 +121,17 @@ func (c Caller) installOnce(ctx context.Context, q Installation) (instance.Answe
 		c.Tell("fields", strings.Join(m.Changes.Changed, ","))
 	}
 	return answer, c.Provision(ctx, n, m)
+}
+
+// guardInstallation checks the URLs and the installer of a message, before anything is fetched. asked is n with its changes.
+func (c Caller) guardInstallation(n, asked *node.Node, m node.SetProvision) error {
+	i := m.Installer
+	if err := cmp.Or(c.GuardNodeURLs(n, asked), c.GuardProvisionURLs(asked, m, false)); err != nil || i == nil {
+		return err
+	}
+
+	flows := c.Hardware.Plan(asked, node.SetProvision{Verb: m.Verb, Installer: i})
+	return cmp.Or(c.guardArgument("the installer", []any{i.Kernel, i.Initrd, i.ISO}), flows.Refusal())
 }
 
 // nodeToProvision reads a node anew, and checks that the caller may send it a provision request.

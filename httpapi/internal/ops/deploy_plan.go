@@ -88,7 +88,7 @@ func (c Caller) planInstance(ctx context.Context, n *node.Node, q instance.Reque
 	m := instance.Machine{
 		Node: n, WritesDisks: !skills.Pretends && !skills.Netboot, FromMemory: skills.Netboot, OwnSteps: skills.Install != nil,
 		Ports: persistence.Of[inventory.Port](c.Reader, n.UUID), Groups: persistence.Of[inventory.Portgroup](c.Reader, n.UUID),
-		Holder: func(ip netip.Addr) string { return c.holderOf(ip, n) },
+		Holder: func(ip netip.Addr) string { return c.holderOf(ip, n, q.Replaces) },
 	}
 
 	asked := image.On(n)
@@ -148,10 +148,10 @@ func addHardware(m *instance.Machine, store persistence.Reader, q instance.Reque
 }
 
 // holderOf names another node with an address. Only nodes of the same owner count: projects may use the same networks (A2, A6).
-func (c Caller) holderOf(ip netip.Addr, n *node.Node) (name string) {
+func (c Caller) holderOf(ip netip.Addr, n *node.Node, except string) (name string) {
 	isIP := func(a hostaddr.Address) bool { return a.IP.Addr() == ip }
 	c.Reader.Nodes(nil, func(other *node.Node) bool {
-		isNeighbour := other.UUID != n.UUID && other.PlacedOwner == n.PlacedOwner
+		isNeighbour := other.UUID != n.UUID && other.UUID != except && other.PlacedOwner == n.PlacedOwner
 		hasIt := isNeighbour && slices.ContainsFunc(hostaddr.Held(other.NetworkData, other.InstanceInfo), isIP)
 		hadIt := isNeighbour && slices.ContainsFunc(hostaddr.Addresses(other.FormerNetwork()), isIP)
 		if (hasIt || hadIt) && c.Require(policy.Must("node:get"), TargetOf(other)) == nil {
