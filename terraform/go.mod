@@ -8,6 +8,7 @@ require (
 	ferrite v0.0.0
 	github.com/google/uuid v1.6.0
 	github.com/hashicorp/terraform-plugin-framework v1.19.0
+	github.com/hashicorp/terraform-plugin-framework-timeouts v0.7.0
 	github.com/stretchr/testify v1.12.1
 )
 

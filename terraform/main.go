@@ -12,7 +12,9 @@ import (
 	"context"
 	"log"
 	"os"
+	"os/signal"
 	"path/filepath"
+	"syscall"
 
 	"github.com/hashicorp/terraform-plugin-framework/providerserver"
 
@@ -21,6 +23,9 @@ import (
 )
 
 func main() {
+	// A canceled CI job signals the whole process group. Terraform then stops the work, and needs its results.
+	signal.Ignore(syscall.SIGTERM)
+
 	journal := machine.OpenJournal(filepath.Join(cmp.Or(os.Getenv("TF_DATA_DIR"), ".terraform"), "ferrite"))
 
 	// The address names no registry, where a stranger could publish under it.

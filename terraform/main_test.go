@@ -14,8 +14,6 @@ import (
 
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
-
-	"ferrite/internal/testwait"
 )
 
 // TestOpenTofu runs its cases in one demo. Each must give back all machines, and the last one kills a conductor.
@@ -35,6 +33,17 @@ func TestOpenTofu(t *testing.T) {
 		{"interrupted", interrupted},
 		{"interrupted twice", interruptedTwice},
 		{"killed", killed},
+		{"killed and changed", killedAndChanged},
+		{"killed without the folder", killedWithoutTheFolder},
+		{"typos", typos},
+		{"outdated plan", outdatedPlan},
+		{"import from Ironic", importFromIronic},
+		{"in place", inPlace},
+		{"interrupted rebuild", interruptedRebuild},
+		{"no waiting", noWaiting},
+		{"arguments", allArguments},
+		{"example", example},
+		{"week", week},
 		{"bad day", badDay},
 	} {
 		t.Run(c.name, func(t *testing.T) { c.run(t, d) })
@@ -80,6 +89,7 @@ func life(t *testing.T, d *demo) {
 	f.write(strings.NewReplacer(`= "web"`, `= "front"`, `"r01n02"`, `"r01n02 cpus>0"`).Replace(config))
 	f.apply()
 	assert.Equal(t, "front", d.allocations(t)[0].Name)
+	assert.Len(t, d.nodes(t, "r01n02 instance_name=front"), 1)
 	assert.Equal(t, before.ProvisionUpdatedAt, d.nodes(t, "r01n02")[0].ProvisionUpdatedAt)
 
 	d.ferrite(t, "node", "power", "off", "r01n02", "--yes", "--wait")
@@ -149,6 +159,8 @@ func refusals(t *testing.T, d *demo) {
 		  name     = "x${count.index}"
 		  selector = ["r01n02", "r99*", "colour=red"][count.index]
 		  image    = "missing"
+
+		  allow_unchecked = true
 		}`)
 	assert.Equal(t, map[string]string{
 		"ferrite_instance.x[0]": "unknown_image",
@@ -185,6 +197,7 @@ func tenantAfterAFailure(t *testing.T, d *demo) {
 	image := fmt.Sprintf("%q\nchecksum = %q", d.image.URL, strings.Repeat("0", 64))
 	f := newFolder(t, d.urls[0], strings.Replace(web, `"tiny"`, image, 1))
 	assert.Equal(t, map[string]string{"ferrite_instance.web": "operation_failed"}, f.failures("apply"))
+	assert.Contains(t, f.changes(), "The disks of r01n02 will be erased")
 	d.ferrite(t, "node", "deploy", "r01n02", "--image", "tiny", "--wait")
 
 	assert.Contains(t, f.run(1, "destroy", "-auto-approve"), "deployment_differs")
@@ -193,69 +206,12 @@ func tenantAfterAFailure(t *testing.T, d *demo) {
 	f.destroy()
 }
 
-// stopApply sends a signal to an apply of three instances. One is finished, one has not heard that its deployment
-// has begun, and one has not heard that it has an allocation.
-func stopApply(t *testing.T, d *demo, signal syscall.Signal) *folder {
-	var stopped atomic.Bool
-	var allocations, deployments atomic.Int64
-	f := newFolder(t, d.proxy(t, func(r *http.Request) bool {
-		switch {
-		case r.Method != "POST" || stopped.Load():
-			return false
-		case strings.HasSuffix(r.URL.Path, "/deploy"):
-			return deployments.Add(1) > 1
-		default:
-			return allocations.Add(1) > 2
-		}
-	}), web+`
-		resource "ferrite_instance" "more" {
-		  count      = 2
-		  name       = "more-${count.index}"
-		  selector   = "r01*"
-		  image      = "tiny"
-		  depends_on = [ferrite_instance.web]
-		}`)
-
-	c, _ := f.start("apply", "-auto-approve")
-	testwait.Within(t, patience, "both are repeating", func() bool { return deployments.Load() > 2 && allocations.Load() > 3 })
-	require.NoError(t, syscall.Kill(-c.Process.Pid, signal))
-	require.Error(t, c.Wait())
-	stopped.Store(true)
-	require.Len(t, d.allocations(t), 3)
-	return f
-}
-
-func interrupted(t *testing.T, d *demo) { stopApply(t, d, syscall.SIGINT).destroy() }
-
-// interruptedTwice loses the last results, as OpenTofu does if a second signal comes soon enough.
-func interruptedTwice(t *testing.T, d *demo) {
-	f := stopApply(t, d, syscall.SIGINT)
-	f.run(0, "state", "rm", "ferrite_instance.more")
-	f.apply()
-	f.destroy()
-}
-
-func killed(t *testing.T, d *demo) {
-	f := stopApply(t, d, syscall.SIGKILL)
-	before, finished := d.allocations(t), d.nodes(t, "r01n02")[0]
-	assert.Contains(t, f.run(0, "plan", "-destroy"), "An apply takes them over: more-0, more-1, web.")
-
-	f.apply()
-	for i, x := range d.allocations(t) {
-		assert.Equal(t, before[i].UUID, x.UUID)
-	}
-	assert.Len(t, d.nodes(t, "r01* state=active"), 3)
-	assert.Equal(t, finished.ProvisionUpdatedAt, d.nodes(t, "r01n02")[0].ProvisionUpdatedAt)
-	f.plansNothing()
-	f.destroy()
-}
-
 // badDay deploys 20 machines while a tenth of the answers is lost, a conductor dies, and two have a wrong checksum.
 func badDay(t *testing.T, d *demo) {
 	var reads, writes, deployments atomic.Int64
 	active := len(d.nodes(t, "state=active"))
 	f := newFolder(t, d.proxy(t, func(r *http.Request) bool {
-		if strings.HasSuffix(r.URL.Path, "/deploy") && deployments.Add(1) == 8 {
+		if strings.HasSuffix(r.URL.Path, "/deploy") && !isCheck(r) && deployments.Add(1) == 8 {
 			assert.NoError(t, syscall.Kill(d.pids[0], syscall.SIGKILL)) //nolint:testifylint // a handler calls this
 		}
 		if r.Method == "GET" {

@@ -19,6 +19,7 @@ import (
 	"path/filepath"
 	"regexp"
 	"strconv"
+	"strings"
 	"sync/atomic"
 	"syscall"
 	"testing"
@@ -38,6 +39,7 @@ type demo struct {
 	urls  []string
 	pids  []int
 	image client.Image
+	sim   string // the address of the simulator's control API
 }
 
 func freeAddress(t *testing.T) string {
@@ -55,8 +57,9 @@ func startDemo(t *testing.T) *demo {
 	require.NoError(t, err)
 	defer log.Close()
 
+	d := &demo{sim: freeAddress(t)}
 	c := exec.Command(os.Getenv("FERRITE_BIN"), "demo", "--conductors", "3", "--bmcs", "32", "--for", "20m",
-		"--api-listen", freeAddress(t), "--nats-listen", freeAddress(t), "--sim-control", freeAddress(t))
+		"--api-listen", freeAddress(t), "--nats-listen", freeAddress(t), "--sim-control", d.sim)
 	c.Stdout, c.Stderr = log, log
 	require.NoError(t, c.Start())
 	var printed []byte
@@ -71,7 +74,6 @@ func startDemo(t *testing.T) *demo {
 		return bytes.Contains(printed, []byte("Try, in another terminal"))
 	})
 
-	d := &demo{}
 	for _, row := range regexp.MustCompile(`(http://\S+) +nats://\S+ +process (\d+)`).FindAllSubmatch(printed, -1) {
 		pid, _ := strconv.Atoi(string(row[2]))
 		d.urls = append(d.urls, string(row[1]))
@@ -133,7 +135,7 @@ type folder struct {
 }
 
 func newFolder(t *testing.T, api, config string) *folder {
-	f := &folder{t, t.TempDir(), api}
+	f := &folder{t: t, dir: t.TempDir(), api: api}
 	f.write(config)
 	f.run(0, "init")
 	return f
@@ -146,6 +148,9 @@ func (f *folder) write(config string) {
 		}
 		provider "ferrite" { api = %q }
 		`, f.api)
+	if strings.Contains(config, "required_providers") {
+		head = ""
+	}
 	require.NoError(f.t, os.WriteFile(filepath.Join(f.dir, "main.tf"), []byte(head+config), 0o600))
 }
 
@@ -153,7 +158,7 @@ func (f *folder) write(config string) {
 func (f *folder) start(args ...string) (*exec.Cmd, *bytes.Buffer) {
 	c, out := exec.CommandContext(f.t.Context(), "tofu", args...), new(bytes.Buffer)
 	c.Dir, c.Stdout, c.Stderr = f.dir, out, out
-	c.Env = []string{"HOME=" + os.Getenv("PROVIDER_HOME"), "TF_CLI_ARGS=-no-color"}
+	c.Env = []string{"HOME=" + os.Getenv("PROVIDER_HOME"), "TF_CLI_ARGS=-no-color", "FERRITE_API=" + f.api}
 	c.SysProcAttr = &syscall.SysProcAttr{Setpgid: true}
 	c.Cancel = func() error { return syscall.Kill(-c.Process.Pid, syscall.SIGKILL) }
 	require.NoError(f.t, c.Start())
@@ -176,9 +181,9 @@ func (f *folder) plansNothing() {
 func (f *folder) changes() string { return f.run(2, "plan", "-detailed-exitcode") }
 
 // failures runs a command that fails, and returns the code for each address.
-func (f *folder) failures(command string) map[string]string {
+func (f *folder) failures(args ...string) map[string]string {
 	codes := map[string]string{}
-	for line := range bytes.Lines([]byte(f.run(1, command, "-auto-approve", "-json"))) {
+	for line := range bytes.Lines([]byte(f.run(1, append(args, "-auto-approve", "-json")...))) {
 		var message struct {
 			Diagnostic struct{ Severity, Summary, Detail, Address string }
 		}
@@ -189,4 +194,32 @@ func (f *folder) failures(command string) map[string]string {
 		}
 	}
 	return codes
+}
+
+func isCheck(r *http.Request) bool { return strings.HasSuffix(r.URL.Path, "/check/deploy") }
+
+// with adds arguments to the resource web, and replaces those that it has.
+func with(arguments ...string) string {
+	config := web
+	for _, argument := range arguments {
+		name, _, _ := strings.Cut(argument, " ")
+		config = regexp.MustCompile(`(?m)^\s+`+name+` += .*$`).ReplaceAllString(config, "")
+		config = strings.Replace(config, "{", "{\n"+argument+"\n", 1)
+	}
+	return config
+}
+
+// sharedState begins a file whose state outlives its working folder.
+func sharedState(t *testing.T, name string) string {
+	return fmt.Sprintf(`
+		terraform {
+		  required_providers { ferrite = { source = "localhost/ferrite/ferrite" } }
+		  backend "local" { path = %q }
+		}
+		provider "ferrite" { state_name = %q }
+		`, filepath.Join(t.TempDir(), "state"), name)
+}
+
+func (d *demo) await(t *testing.T, selector string, count int) {
+	testwait.Within(t, patience, selector, func() bool { return len(d.nodes(t, selector)) == count })
 }

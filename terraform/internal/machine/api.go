@@ -6,6 +6,7 @@ package machine
 import (
 	"context"
 	"errors"
+	"net/http"
 	"sync/atomic"
 	"time"
 
@@ -17,6 +18,7 @@ import (
 const (
 	pause    = time.Second
 	patience = time.Minute // with failures in a row; it outlasts a takeover
+	version  = "1.104"     // the first with instance_name
 )
 
 var errStale = errcode.Mark(errcode.Unavailable, errors.New(`the conductor has no quorum: run "ferrite doctor"`))
@@ -33,7 +35,7 @@ type API struct {
 func NewAPI(urls []string, journal *Journal, options ...client.Option) *API {
 	a := &API{Journal: journal}
 	countStale := client.WithStale(func(time.Duration) { a.staleAnswers.Add(1) })
-	options = append(options, countStale, client.WithExtensions(), client.WithFallback(urls[1:]...))
+	options = append(options, countStale, client.WithVersion(version), client.WithExtensions(), client.WithFallback(urls[1:]...))
 	a.Client = client.New(urls[0], options...)
 	return a
 }
@@ -75,6 +77,9 @@ func poll(ctx context.Context, step func() (done bool, err error)) error {
 // IsGone reports whether an error says that a record does not exist.
 func IsGone(err error) bool { return client.CodeOf(err) == errcode.NotFound }
 
+// isRefusal reports whether a conductor has answered that a request cannot succeed.
+func isRefusal(err error) bool { return client.Status(err) != 0 && client.RetryOf(err) == errcode.No }
+
 // Delete repeats a deletion until its record is gone.
 func (a *API) Delete(ctx context.Context, deletion func(context.Context, string) error, ident string) error {
 	if err := a.Retry(ctx, func() error { return deletion(ctx, ident) }); !IsGone(err) {
@@ -83,19 +88,53 @@ func (a *API) Delete(ctx context.Context, deletion func(context.Context, string)
 	return nil
 }
 
-// Allocation reads an allocation by its name or UUID.
-func (a *API) Allocation(ctx context.Context, ident string) (x *client.Allocation, err error) {
+// ask is Retry for a call with an answer.
+func ask[T any](ctx context.Context, a *API, call func() (T, error)) (answer T, err error) {
 	err = a.Retry(ctx, func() error {
-		x, err = a.Client.GetAllocation(ctx, ident)
+		answer, err = call()
 		return err
 	})
-	return x, err
+	return answer, err
 }
 
-func (a *API) node(ctx context.Context, uuid string) (n *client.Node, err error) {
+// Allocation reads an allocation by its name or UUID.
+func (a *API) Allocation(ctx context.Context, ident string) (*client.Allocation, error) {
+	return ask(ctx, a, func() (*client.Allocation, error) { return a.Client.GetAllocation(ctx, ident) })
+}
+
+// Hardware reads what is known of an instance's machine.
+func (a *API) Hardware(ctx context.Context, i *Instance) (client.Hardware, error) {
+	return ask(ctx, a, func() (client.Hardware, error) { return a.Client.Hardware(ctx, i.Node.UUID) })
+}
+
+// Ports reads the network cards of an instance's machine.
+func (a *API) Ports(ctx context.Context, i *Instance) ([]*client.Port, error) {
+	return ask(ctx, a, func() ([]*client.Port, error) { return a.Client.Ports(ctx, i.Node.UUID) })
+}
+
+func (a *API) node(ctx context.Context, uuid string) (*client.Node, error) {
+	return ask(ctx, a, func() (*client.Node, error) { return a.Client.GetNode(ctx, uuid) })
+}
+
+// someNodes returns the UUIDs of the first nodes that match a selector.
+func (a *API) someNodes(ctx context.Context, selector string, limit int) (uuids []string, err error) {
+	query := client.Query{Fields: []string{"uuid"}, PageSize: limit, Filter: map[string]string{"selector": selector}}
 	err = a.Retry(ctx, func() error {
-		n, err = a.Client.GetNode(ctx, uuid)
-		return err
+		uuids = nil
+		for n, err := range a.Client.Nodes(ctx, query) {
+			if err != nil {
+				return err
+			}
+			if uuids = append(uuids, n.UUID); len(uuids) == limit {
+				break
+			}
+		}
+		return nil
 	})
-	return n, err
+	return uuids, err
+}
+
+func (a *API) patchAllocation(ctx context.Context, uuid, path string, value any) error {
+	patch := []map[string]any{{"op": "add", "path": path, "value": value}}
+	return a.Retry(ctx, func() error { return a.Client.Do(ctx, http.MethodPatch, "/v1/allocations/"+uuid, patch, nil) })
 }

@@ -24,10 +24,31 @@ type Instance struct {
 	Node     client.Node // as last read; zero while it has none
 	Deployed bool        // false = its deployment was never begun, or has failed
 	Answer   client.Deployed
+
+	takenOver bool // from a killed run, so a deployment that it has is that run's
 }
 
 // NodeName returns the name of the instance's node, or else its UUID.
 func (i *Instance) NodeName() string { return cmp.Or(i.Node.Name, i.Node.UUID) }
+
+// Image returns the name of the node's image, or else its URL.
+func (i *Instance) Image() string {
+	return cmp.Or(node.Text(i.Node.InstanceInfo["image_name"]), node.Text(i.Node.InstanceInfo["image_source"]))
+}
+
+// HasImage reports whether that is the given one. A URL's secrets, which the API may hide, make no difference.
+func (i *Instance) HasImage(image string) bool {
+	return redact.URLSecrets(i.Image()) == redact.URLSecrets(image)
+}
+
+// checkOwn refuses a system that is somebody else's: an allocation does not keep others from deploying its node.
+func (i *Instance) checkOwn() error {
+	if i.Deployed || i.Node.ProvisionState == node.DeployFailed {
+		return nil
+	}
+	return errcode.Mark(errcode.DeploymentDiffers, fmt.Errorf("node %s was left alone, because another request has "+
+		"deployed it: check whose it is, and then undeploy it or remove it from the state", i.NodeName()))
+}
 
 // failure describes work that has ended in the wrong state.
 func (i *Instance) failure() error {
@@ -42,11 +63,25 @@ func (a *API) Refresh(ctx context.Context, i *Instance) error {
 		return err
 	}
 
-	i.Name = x.Name
+	i.ID, i.Name = x.UUID, x.Name
 	if x.NodeUUID == "" {
 		return nil
 	}
 	return a.readNode(ctx, i, x.NodeUUID)
+}
+
+// Find reads the instance with a name or an ID. It returns an empty one if there is none.
+func (a *API) Find(ctx context.Context, ident string) (*Instance, error) {
+	i := &Instance{ID: ident}
+	if ident == "" {
+		return i, nil
+	}
+
+	err := a.Refresh(ctx, i)
+	if IsGone(err) {
+		return &Instance{}, nil
+	}
+	return i, err
 }
 
 func (a *API) readNode(ctx context.Context, i *Instance, uuid string) error {
@@ -61,47 +96,21 @@ func (a *API) readNode(ctx context.Context, i *Instance, uuid string) error {
 	return nil
 }
 
-// Reserve gives a named instance a free machine, or the one that a killed run has reserved for it.
-func (a *API) Reserve(ctx context.Context, i *Instance, selector string) error {
-	if err := a.allocate(ctx, i, selector); err != nil {
-		return err
-	}
-
-	return poll(ctx, func() (bool, error) {
-		x, err := a.Allocation(ctx, i.ID)
-		switch {
-		case err != nil || x.State == "allocating":
-			return false, err
-		case x.Err() != nil:
-			return true, fmt.Errorf("free a machine, or widen the selector: %w", x.Err())
-		default:
-			return true, a.readNode(ctx, i, x.NodeUUID)
-		}
-	})
+// Rename gives an instance another name.
+func (a *API) Rename(ctx context.Context, i *Instance, name string) error {
+	return a.patchAllocation(ctx, i.ID, "/name", name)
 }
 
-func (a *API) allocate(ctx context.Context, i *Instance, selector string) error {
-	namesake, err := a.Allocation(ctx, i.Name)
-	switch {
-	case err == nil && a.Journal.take(namesake.UUID):
-		i.ID, i.Deployed = namesake.UUID, true
-		return nil
-	case err == nil:
-		return errcode.Mark(errcode.AlreadyExists,
-			fmt.Errorf("an allocation is named %s already: import it if it is yours, or choose another name", i.Name))
-	case !IsGone(err):
-		return err
-	}
-
-	// The UUID is known before the request, so that an interruption cannot lose it.
-	want := client.Allocation{UUID: uuid.NewString(), Name: i.Name, Selector: selector}
-	if err := a.Journal.add(want.UUID, want.Name); err != nil {
-		return err
-	}
-	i.ID = want.UUID
-	return a.Retry(ctx, func() error {
-		_, err := a.Client.IdempotencyKey(want.UUID).CreateAllocation(ctx, want)
-		return err
+// Label sets the instance_name of an instance's node, by which selectors, Ansible and Prometheus know it.
+func (a *API) Label(ctx context.Context, i *Instance, name string) error {
+	return poll(ctx, func() (bool, error) {
+		if err := a.readNode(ctx, i, i.Node.UUID); err != nil || i.Node.InstanceName == name {
+			return true, err
+		}
+		return true, a.Retry(ctx, func() error {
+			_, err := a.Client.IfMatch(i.Node.ETag).Patch(ctx, i.Node.UUID, client.Op{Op: "add", Path: "/instance_name", Value: name})
+			return err
+		})
 	})
 }
 
@@ -131,8 +140,7 @@ func (a *API) begin(ctx context.Context, i *Instance, d client.Deployment) error
 	once := a.Client.IfMatch(i.Node.ETag).IdempotencyKey(uuid.NewString())
 	return a.Retry(ctx, func() error {
 		answer, err := once.Deploy(ctx, i.Node.UUID, d)
-		refused := client.Status(err) != 0 && client.RetryOf(err) == errcode.No
-		i.Deployed = !refused
+		i.Deployed = i.takenOver || !isRefusal(err)
 		if err == nil {
 			i.Answer = *answer
 		}
@@ -154,19 +162,35 @@ func (a *API) Difference(ctx context.Context, i *Instance, d client.Deployment) 
 	info := i.Node.InstanceInfo
 	d.Image = node.Text(info["image_source"])
 	d.Checksum = cmp.Or(node.Text(info["image_os_hash_value"]), node.Text(info["image_checksum"]))
-	d.DryRun = true
 
 	masked := strings.Contains(d.Image, redact.Mask)
 	if i.Node.ProvisionState != node.Active || masked {
 		return nil
 	}
 
-	err := a.Retry(ctx, func() error {
-		_, err := a.Client.Deploy(ctx, i.Node.UUID, d)
-		return err
-	})
+	_, err := a.dryRun(ctx, i, d)
 	if client.CodeOf(err) == errcode.DeploymentDiffers {
 		return err
 	}
 	return nil // for example, a reader may make no dry run
+}
+
+// CheckImport returns an error if an imported instance has other arguments than these. Its image may go by another
+// name or by its URL, if the conductor confirms that the content is the same.
+func (a *API) CheckImport(ctx context.Context, i *Instance, d client.Deployment) error {
+	if i.HasImage(d.Image) {
+		return a.Difference(ctx, i, d)
+	}
+
+	_, err := a.dryRun(ctx, i, d)
+	if client.CodeOf(err) == errcode.WrongState && i.Node.ProvisionState == node.Active {
+		return errcode.Mark(errcode.DeploymentDiffers, fmt.Errorf("node %s was left alone, because it has another image or "+
+			"checksum: import it with image = %q, and change that afterwards", i.NodeName(), redact.URLSecrets(i.Image())))
+	}
+	return err
+}
+
+func (a *API) dryRun(ctx context.Context, i *Instance, d client.Deployment) (*client.Deployed, error) {
+	d.DryRun = true
+	return ask(ctx, a, func() (*client.Deployed, error) { return a.Client.Deploy(ctx, i.Node.UUID, d) })
 }

@@ -8,6 +8,8 @@ import (
 	"path/filepath"
 	"slices"
 	"sync"
+
+	"ferrite/client"
 )
 
 // Journal is a folder with a file for each allocation that Terraform's state may lack. A killed Terraform loses
@@ -17,6 +19,7 @@ type Journal struct {
 	folder   string
 	left     sync.Map // the names from killed runs that this one has not taken, by UUID
 	reported sync.Map // the UUIDs that Terraform knows
+	marks    *marks   // nil = the folder is all
 }
 
 // OpenJournal reads what killed runs have left.
@@ -39,17 +42,24 @@ func (j *Journal) Left() (names []string) {
 	return names
 }
 
+// HasLeft reports whether a killed run has left an instance with a name.
+func (j *Journal) HasLeft(name string) bool { return slices.Contains(j.Left(), name) }
+
 // take reports whether a killed run has left an allocation. It does so once, because two instances may share a name.
 func (j *Journal) take(uuid string) bool {
 	_, left := j.left.LoadAndDelete(uuid)
 	return left
 }
 
-func (j *Journal) add(uuid, name string) error {
+func (j *Journal) add(x *client.Allocation) error {
+	if j.marks != nil {
+		j.marks.add(x)
+	}
+
 	if err := os.MkdirAll(j.folder, 0o755); err != nil {
 		return err
 	}
-	return os.WriteFile(filepath.Join(j.folder, uuid), []byte(name), 0o644)
+	return os.WriteFile(filepath.Join(j.folder, x.UUID), []byte(x.Name), 0o644)
 }
 
 // Reported notes that Terraform knows an allocation.
@@ -59,5 +69,8 @@ func (j *Journal) Reported(uuid string) { j.reported.Store(uuid, nil) }
 func (j *Journal) Close() {
 	for uuid := range j.reported.Range {
 		_ = os.Remove(filepath.Join(j.folder, uuid.(string))) // most have no file
+	}
+	if j.marks != nil {
+		j.marks.clear(&j.reported)
 	}
 }

@@ -4,11 +4,11 @@
 package machine
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"slices"
 
-	"ferrite/internal/errcode"
 	"ferrite/node"
 )
 
@@ -17,8 +17,8 @@ var (
 	releasing    = []node.State{node.Deleting, node.Cleaning, node.CleanWait, node.CleanHold}
 )
 
-// Release ends an instance. It waits for the cleaning, because a replacement may need the same machine.
-func (a *API) Release(ctx context.Context, i *Instance) error {
+// Release ends an instance. With wait, it also waits for the cleaning, unless that stalls.
+func (a *API) Release(ctx context.Context, i *Instance, wait bool) error {
 	err := poll(ctx, func() (bool, error) {
 		if err := a.Refresh(ctx, i); err != nil {
 			return false, err
@@ -31,7 +31,7 @@ func (a *API) Release(ctx context.Context, i *Instance) error {
 	if i.Node.UUID == "" {
 		return nil
 	}
-	return a.awaitCleaning(ctx, i)
+	return a.awaitCleaning(ctx, i, wait)
 }
 
 // end sends the request that ends an instance, unless its node's work must end first.
@@ -43,15 +43,15 @@ func (a *API) end(ctx context.Context, i *Instance) error {
 		return a.Delete(ctx, a.Client.DeleteAllocation, i.ID)
 	case state.Unstable() && !canEnd:
 		return nil
-	case !i.Deployed && state != node.DeployFailed: // an allocation does not keep others from deploying its node
-		return errcode.Mark(errcode.DeploymentDiffers, fmt.Errorf("node %s was left alone, because another request has "+
-			"deployed it: check whose it is, and then undeploy it or remove it from the state", i.NodeName()))
+	}
+	if err := i.checkOwn(); err != nil {
+		return err
 	}
 
 	return a.Retry(ctx, func() error { return a.Client.IfMatch(i.Node.ETag).SetProvision(ctx, i.Node.UUID, "deleted") })
 }
 
-func (a *API) awaitCleaning(ctx context.Context, i *Instance) error {
+func (a *API) awaitCleaning(ctx context.Context, i *Instance, wait bool) error {
 	return poll(ctx, func() (bool, error) {
 		n, err := a.node(ctx, i.Node.UUID)
 		if IsGone(err) { // a lease may have ended with the instance
@@ -64,6 +64,21 @@ func (a *API) awaitCleaning(ctx context.Context, i *Instance) error {
 		if n.ProvisionState == node.CleanFailed || n.ProvisionState == node.ErrorState {
 			return true, i.failure()
 		}
-		return !slices.Contains(releasing, n.ProvisionState), nil
+		goesOn := slices.Contains(releasing, n.ProvisionState) && i.Stall() == ""
+		mustWait := wait || n.ProvisionState == node.Deleting // its system may still run
+		return !goesOn || !mustWait, nil
 	})
+}
+
+// Stall says why the cleaning of a released machine cannot go on; "" = it can, or has ended.
+func (i *Instance) Stall() string {
+	switch state := i.Node.ProvisionState; {
+	case state == node.CleanWait && i.Node.Maintenance:
+		return fmt.Sprintf(`The node is in maintenance (%s). Its cleaning goes on after "ferrite node maintenance off %s".`,
+			cmp.Or(i.Node.MaintenanceReason, "without a reason"), i.NodeName())
+	case state == node.CleanHold:
+		return fmt.Sprintf(`Its cleaning is on hold. See "ferrite node show %s".`, i.NodeName())
+	default:
+		return ""
+	}
 }

@@ -8,12 +8,15 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/hashicorp/terraform-plugin-framework-timeouts/resource/timeouts"
 	"github.com/hashicorp/terraform-plugin-framework/diag"
+	"github.com/hashicorp/terraform-plugin-framework/path"
 	"github.com/hashicorp/terraform-plugin-framework/resource"
 	"github.com/hashicorp/terraform-plugin-framework/resource/schema"
 	"github.com/hashicorp/terraform-plugin-framework/resource/schema/planmodifier"
 	"github.com/hashicorp/terraform-plugin-framework/resource/schema/stringdefault"
 	"github.com/hashicorp/terraform-plugin-framework/resource/schema/stringplanmodifier"
+	"github.com/hashicorp/terraform-plugin-framework/types"
 
 	"ferrite/client"
 )
@@ -21,8 +24,13 @@ import (
 // images is the resource ferrite_image.
 type images struct{ site *site }
 
-// imageModel converts to a client.Image.
 type imageModel struct {
+	imageArguments
+	Timeouts timeouts.Value `tfsdk:"timeouts"`
+}
+
+// imageArguments converts to a client.Image.
+type imageArguments struct {
 	Name     string `tfsdk:"name"`
 	URL      string `tfsdk:"url"`
 	Checksum string `tfsdk:"checksum"`
@@ -34,14 +42,31 @@ func (images) Metadata(_ context.Context, _ resource.MetadataRequest, r *resourc
 	r.TypeName = "ferrite_image"
 }
 
-func (images) Schema(_ context.Context, _ resource.SchemaRequest, r *resource.SchemaResponse) {
-	replaces := []planmodifier.String{stringplanmodifier.RequiresReplace()}
+func (images) Schema(ctx context.Context, _ resource.SchemaRequest, r *resource.SchemaResponse) {
+	forcesNew := []planmodifier.String{stringplanmodifier.RequiresReplace()}
 	optional := schema.StringAttribute{Optional: true, Computed: true, Default: stringdefault.StaticString("")}
 	r.Schema.Attributes = map[string]schema.Attribute{
-		"name":     schema.StringAttribute{Required: true, PlanModifiers: replaces},
+		"name":     schema.StringAttribute{Required: true, PlanModifiers: forcesNew},
 		"url":      schema.StringAttribute{Required: true},
 		"checksum": optional, "format": optional, "user": optional,
 	}
+	r.Schema.Blocks = map[string]schema.Block{"timeouts": timeouts.BlockAll(ctx)}
+}
+
+// ModifyPlan notes the image for the checks of the instances that depend on it, which are planned later.
+func (k images) ModifyPlan(ctx context.Context, q resource.ModifyPlanRequest, r *resource.ModifyPlanResponse) {
+	if q.Plan.Raw.IsNull() || q.Plan.Raw.Equal(q.State.Raw) {
+		return
+	}
+
+	var name types.String
+	r.Diagnostics.Append(q.Plan.GetAttribute(ctx, path.Root("name"), &name)...)
+
+	var m imageModel
+	if q.Plan.Raw.IsFullyKnown() {
+		m, _ = load[imageModel](ctx, q.Plan, &r.Diagnostics)
+	}
+	k.site.plannedImages.Store(name.ValueString(), client.Image(m.imageArguments))
 }
 
 func (k images) Create(ctx context.Context, q resource.CreateRequest, r *resource.CreateResponse) {
@@ -58,12 +83,22 @@ func (k images) Update(ctx context.Context, q resource.UpdateRequest, r *resourc
 
 func (k images) store(ctx context.Context, plan source, replace bool, diags *diag.Diagnostics) bool {
 	m, ok := load[imageModel](ctx, plan, diags)
-	add := func() error { return k.site.api.Client.AddImage(ctx, client.Image(m), replace) }
+	timeout := m.Timeouts.Create
+	if replace {
+		timeout = m.Timeouts.Update
+	}
+	ctx, cancel := k.site.within(ctx, timeout)
+	defer cancel()
+
+	add := func() error { return k.site.api.Client.AddImage(ctx, client.Image(m.imageArguments), replace) }
 	return ok && !failed(diags, k.site.api.Retry(ctx, add))
 }
 
 func (k images) Read(ctx context.Context, q resource.ReadRequest, r *resource.ReadResponse) {
 	m, ok := load[imageModel](ctx, q.State, &r.Diagnostics)
+	ctx, cancel := k.site.within(ctx, m.Timeouts.Read)
+	defer cancel()
+
 	var list *client.ImageList
 	err := k.site.api.Retry(ctx, func() (err error) {
 		list, err = k.site.api.Client.Images(ctx)
@@ -78,19 +113,24 @@ func (k images) Read(ctx context.Context, q resource.ReadRequest, r *resource.Re
 		r.State.RemoveResource(ctx)
 		return
 	}
-	found := imageModel(list.Images[at].Image)
+	found := imageArguments(list.Images[at].Image)
 	if strings.EqualFold(found.Checksum, m.Checksum) {
 		found.Checksum = m.Checksum
 	}
-	r.Diagnostics.Append(r.State.Set(ctx, found)...)
+	m.imageArguments = found
+	r.Diagnostics.Append(r.State.Set(ctx, m)...)
 }
 
 func (k images) Delete(ctx context.Context, q resource.DeleteRequest, r *resource.DeleteResponse) {
 	if m, ok := load[imageModel](ctx, q.State, &r.Diagnostics); ok {
+		ctx, cancel := k.site.within(ctx, m.Timeouts.Delete)
+		defer cancel()
 		failed(&r.Diagnostics, k.site.api.Delete(ctx, k.site.api.Client.DeleteImage, m.Name))
 	}
 }
 
 func (images) ImportState(ctx context.Context, q resource.ImportStateRequest, r *resource.ImportStateResponse) {
-	r.Diagnostics.Append(r.State.Set(ctx, imageModel{Name: q.ID})...)
+	for name, value := range map[string]string{"name": q.ID, "url": "", "checksum": "", "format": "", "user": ""} {
+		r.Diagnostics.Append(r.State.SetAttribute(ctx, path.Root(name), value)...)
+	}
 }

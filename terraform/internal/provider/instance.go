@@ -6,11 +6,10 @@ package provider
 import (
 	"context"
 	"fmt"
-	"net/http"
 
+	"github.com/hashicorp/terraform-plugin-framework/diag"
 	"github.com/hashicorp/terraform-plugin-framework/path"
 	"github.com/hashicorp/terraform-plugin-framework/resource"
-	"github.com/hashicorp/terraform-plugin-framework/resource/schema"
 	"github.com/hashicorp/terraform-plugin-framework/types"
 
 	"ferrite/terraform/internal/machine"
@@ -23,30 +22,13 @@ func (instances) Metadata(_ context.Context, _ resource.MetadataRequest, r *reso
 	r.TypeName = "ferrite_instance"
 }
 
-func (instances) Schema(_ context.Context, _ resource.SchemaRequest, r *resource.SchemaResponse) {
-	required := schema.StringAttribute{Required: true}
-	optional := schema.StringAttribute{Optional: true}
-	computed := schema.StringAttribute{Computed: true}
-	r.Schema.Attributes = map[string]schema.Attribute{
-		"name": required, "selector": required, "image": required,
-		"checksum": optional, "ssh_keys": optional, "hostname": optional, "root_disk": optional,
-		"ip": optional, "gateway": optional, "dns": optional,
-		"user_data": schema.StringAttribute{Optional: true, Sensitive: true},
-
-		"id": computed, "node": computed, "overwritten_disk": computed,
-		"provision_state": computed, "power_state": computed, "image_url": computed,
-		"addresses": schema.ListAttribute{Computed: true, ElementType: types.StringType},
-		"deployed":  schema.BoolAttribute{Computed: true},
-	}
-}
-
 // Create saves the instance after a failure or an interruption too. Terraform marks it as tainted, and so releases it.
 func (k instances) Create(ctx context.Context, q resource.CreateRequest, r *resource.CreateResponse) {
-	m, ok := load[instanceModel](ctx, q.Plan, &r.Diagnostics)
+	m, ok := loadPlan(ctx, q.Plan, q.Config, &r.Diagnostics)
 	if !ok {
 		return
 	}
-	ctx, cancel := context.WithTimeout(ctx, k.site.timeout)
+	ctx, cancel := k.site.within(ctx, m.Timeouts.Create)
 	defer cancel()
 
 	i := m.instance()
@@ -54,16 +36,17 @@ func (k instances) Create(ctx context.Context, q resource.CreateRequest, r *reso
 	if err == nil {
 		err = k.site.api.Deploy(ctx, i, m.deployment())
 	}
-	failed(&r.Diagnostics, err)
+	if !failed(&r.Diagnostics, err) {
+		k.label(ctx, i, i.Name, &r.Diagnostics)
+	}
 	if i.ID == "" {
 		return
 	}
 
-	for _, warning := range i.Answer.Warnings {
-		r.Diagnostics.AddWarning(warning, "This concerns node "+i.NodeName()+".")
-	}
+	showWarnings(i, &r.Diagnostics)
 	m.show(i)
-	r.Diagnostics.Append(r.State.Set(ctx, m)...)
+	k.showHardware(ctx, m, i, &r.Diagnostics)
+	r.Diagnostics.Append(r.State.Set(ctx, m.stored())...)
 	if ctx.Err() == nil { // after a second Ctrl-C, Terraform ends the provider in good order, but saves nothing
 		k.site.journal.Reported(i.ID)
 	}
@@ -74,9 +57,12 @@ func (k instances) Read(ctx context.Context, q resource.ReadRequest, r *resource
 	if !ok {
 		return
 	}
+	ctx, cancel := k.site.within(ctx, m.Timeouts.Read)
+	defer cancel()
 
 	i := m.instance()
 	k.site.journal.Reported(i.ID)
+	k.site.refreshed.Store(i.ID, nil)
 	if err := k.site.api.Refresh(ctx, i); machine.IsGone(err) {
 		r.State.RemoveResource(ctx)
 		return
@@ -85,39 +71,95 @@ func (k instances) Read(ctx context.Context, q resource.ReadRequest, r *resource
 	}
 
 	m.show(i)
-	m.showImage(i.Node)
-	if !m.imported() && k.site.api.Difference(ctx, i, m.deployment()) != nil {
+	m.showImage(i, readNote[alias](ctx, q.Private, aliasNote))
+	k.showHardware(ctx, &m, i, &r.Diagnostics)
+
+	hasAllArguments := !m.imported() && m.WriteOnlyVersion.IsNull()
+	if hasAllArguments && k.site.api.Difference(ctx, i, m.deployment()) != nil {
 		m.Image = types.StringValue(m.Image.ValueString() + " (rebuilt with other arguments)")
 	}
 	r.Diagnostics.Append(r.State.Set(ctx, m)...)
 }
 
-// Update never touches the machine: see ModifyPlan.
+// Update keeps the old state after a failure, so that the next plan has the same change.
 func (k instances) Update(ctx context.Context, q resource.UpdateRequest, r *resource.UpdateResponse) {
-	old, _ := load[instanceModel](ctx, q.State, &r.Diagnostics)
-	m, ok := load[instanceModel](ctx, q.Plan, &r.Diagnostics)
-	i := m.instance()
-	if !ok || failed(&r.Diagnostics, k.site.api.Refresh(ctx, i)) {
+	old, _ := load[*instanceModel](ctx, q.State, &r.Diagnostics)
+	m, ok := loadPlan(ctx, q.Plan, q.Config, &r.Diagnostics)
+	if !ok {
 		return
 	}
-	if old.imported() && failed(&r.Diagnostics, k.site.api.Difference(ctx, i, m.deployment())) {
-		return // otherwise the next plan would replace it
+	ctx, cancel := k.site.within(ctx, m.Timeouts.Update)
+	defer cancel()
+
+	i := old.instance()
+	if failed(&r.Diagnostics, k.site.api.Refresh(ctx, i)) {
+		return
 	}
 
-	rename := func() error {
-		patch := []map[string]string{{"op": "add", "path": "/name", "value": m.Name.ValueString()}}
-		return k.site.api.Client.Do(ctx, http.MethodPatch, "/v1/allocations/"+i.ID, patch, nil)
+	switch rebuildPlanned := m.State.IsUnknown(); {
+	case rebuildPlanned:
+		if failed(&r.Diagnostics, k.site.api.Rebuild(ctx, i, reinstallation(old, m, m.deployment()))) {
+			return
+		}
+		writeNote(ctx, r.Private, aliasNote, nil)
+		showWarnings(i, &r.Diagnostics)
+		m.showRebuilt(i)
+	case old.imported():
+		if failed(&r.Diagnostics, k.site.api.CheckImport(ctx, i, m.deployment())) {
+			return // otherwise the next plan would replace it
+		}
+		writeNote(ctx, r.Private, aliasNote, alias{OfNode: i.Image(), OfFile: m.Image.ValueString()})
 	}
-	if !failed(&r.Diagnostics, k.site.api.Retry(ctx, rename)) {
-		r.State.Raw = q.Plan.Raw
+
+	k.rename(ctx, m, i, &r.Diagnostics)
+	r.Diagnostics.Append(r.State.Set(ctx, m.stored())...)
+}
+
+// rename also labels a node without an instance_name, as an import or an earlier provider has left it.
+func (k instances) rename(ctx context.Context, m *instanceModel, i *machine.Instance, diags *diag.Diagnostics) {
+	name := m.Name.ValueString()
+	isNew := name != i.Name
+	if isNew && failed(diags, k.site.api.Rename(ctx, i, name)) {
+		m.Name = types.StringValue(i.Name)
+		return
+	}
+
+	if isNew || i.Node.InstanceName == "" {
+		k.label(ctx, i, name, diags)
+	}
+}
+
+// label only warns of a failure, because an error would taint a new instance.
+func (k instances) label(ctx context.Context, i *machine.Instance, name string, diags *diag.Diagnostics) {
+	if err := k.site.api.Label(ctx, i, name); err != nil {
+		diags.AddWarning("The instance_name of "+i.NodeName()+" was not set",
+			fmt.Sprintf(`Run "ferrite node set %s instance_name=%s". %s`, i.NodeName(), name, err))
+	}
+}
+
+func showWarnings(i *machine.Instance, diags *diag.Diagnostics) {
+	for _, warning := range i.Answer.Warnings {
+		diags.AddWarning(warning, "This concerns node "+i.NodeName()+".")
 	}
 }
 
 func (k instances) Delete(ctx context.Context, q resource.DeleteRequest, r *resource.DeleteResponse) {
-	ctx, cancel := context.WithTimeout(ctx, k.site.timeout)
+	m, ok := load[instanceModel](ctx, q.State, &r.Diagnostics)
+	if !ok {
+		return
+	}
+	ctx, cancel := k.site.within(ctx, m.Timeouts.Delete)
 	defer cancel()
-	if m, ok := load[instanceModel](ctx, q.State, &r.Diagnostics); ok {
-		failed(&r.Diagnostics, k.site.api.Release(ctx, m.instance()))
+
+	i := m.instance()
+	successor := readNote[*machine.Successor](ctx, q.Private, successorNote)
+	if successor != nil && failed(&r.Diagnostics, k.site.api.PrepareReplacement(ctx, *successor, i.ID)) {
+		return
+	}
+
+	wait := m.WaitForCleaning.IsNull() || m.WaitForCleaning.ValueBool()
+	if !failed(&r.Diagnostics, k.site.api.Release(ctx, i, wait)) && i.Stall() != "" {
+		r.Diagnostics.AddWarning("Node "+i.NodeName()+" is released, but not erased yet", i.Stall())
 	}
 }
 

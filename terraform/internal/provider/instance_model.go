@@ -5,31 +5,38 @@ package provider
 
 import (
 	"cmp"
+	"context"
 
+	"github.com/hashicorp/terraform-plugin-framework-timeouts/resource/timeouts"
 	"github.com/hashicorp/terraform-plugin-framework/attr"
+	"github.com/hashicorp/terraform-plugin-framework/diag"
+	"github.com/hashicorp/terraform-plugin-framework/path"
+	"github.com/hashicorp/terraform-plugin-framework/tfsdk"
 	"github.com/hashicorp/terraform-plugin-framework/types"
 
-	"ferrite/client"
 	"ferrite/internal/hostaddr"
 	"ferrite/internal/redact"
 	"ferrite/node"
 	"ferrite/terraform/internal/machine"
 )
 
+// noImage is the image of an instance without a system.
+const noImage = "(none)"
+
 type instanceModel struct {
-	Name     types.String `tfsdk:"name"`
-	Selector types.String `tfsdk:"selector"`
+	Name            types.String   `tfsdk:"name"`
+	Selector        types.String   `tfsdk:"selector"`
+	Rebuild         types.Bool     `tfsdk:"rebuild"`
+	WaitForCleaning types.Bool     `tfsdk:"wait_for_cleaning"` // null = true
+	AllowUnchecked  types.Bool     `tfsdk:"allow_unchecked"`
+	Timeouts        timeouts.Value `tfsdk:"timeouts"`
 
-	Image    types.String `tfsdk:"image"`
-	Checksum types.String `tfsdk:"checksum"`
-	SSHKeys  types.String `tfsdk:"ssh_keys"`
-	UserData types.String `tfsdk:"user_data"`
-	Hostname types.String `tfsdk:"hostname"`
-	RootDisk types.String `tfsdk:"root_disk"`
-	IP       types.String `tfsdk:"ip"`
-	Gateway  types.String `tfsdk:"gateway"`
-	DNS      types.String `tfsdk:"dns"`
+	arguments
+	attributes
+}
 
+// attributes are what the provider computes.
+type attributes struct {
 	ID              types.String `tfsdk:"id"`
 	Node            types.String `tfsdk:"node"`
 	State           types.String `tfsdk:"provision_state"`
@@ -38,22 +45,24 @@ type instanceModel struct {
 	Addresses       types.List   `tfsdk:"addresses"`
 	OverwrittenDisk types.String `tfsdk:"overwritten_disk"`
 	Deployed        types.Bool   `tfsdk:"deployed"`
+	MACs            types.List   `tfsdk:"macs"`
+	Hardware        types.Object `tfsdk:"hardware"`
 }
 
-// installed returns the arguments that only a new deployment can change.
-func (m *instanceModel) installed() map[string]types.String {
-	return map[string]types.String{
-		"image": m.Image, "checksum": m.Checksum, "ssh_keys": m.SSHKeys, "user_data": m.UserData,
-		"hostname": m.Hostname, "root_disk": m.RootDisk, "ip": m.IP, "gateway": m.Gateway, "dns": m.DNS,
+// loadPlan reads a plan with the write-only user data of its configuration. It returns nil for a destruction.
+func loadPlan(ctx context.Context, plan tfsdk.Plan, config tfsdk.Config, diags *diag.Diagnostics) (*instanceModel, bool) {
+	m, _ := load[*instanceModel](ctx, plan, diags)
+	if m != nil {
+		diags.Append(config.GetAttribute(ctx, path.Root("user_data_wo"), &m.WriteOnly)...)
 	}
+	return m, !diags.HasError()
 }
 
-func (m *instanceModel) deployment() client.Deployment {
-	return client.Deployment{
-		Image: m.Image.ValueString(), Checksum: m.Checksum.ValueString(), RootDisk: m.RootDisk.ValueString(),
-		SSHKeys: m.SSHKeys.ValueString(), UserData: m.UserData.ValueString(), Hostname: m.Hostname.ValueString(),
-		IP: m.IP.ValueString(), Gateway: m.Gateway.ValueString(), DNS: m.DNS.ValueString(),
-	}
+// stored returns what may enter a plan or a state.
+func (m *instanceModel) stored() instanceModel {
+	public := *m
+	public.WriteOnly = types.StringNull()
+	return public
 }
 
 func (m *instanceModel) instance() *machine.Instance {
@@ -78,14 +87,26 @@ func (m *instanceModel) show(i *machine.Instance) {
 	m.Addresses = types.ListValueMust(types.StringType, addresses)
 }
 
-// showImage takes the image from a node. A URL's secrets, which the API may hide, make no difference.
-func (m *instanceModel) showImage(n client.Node) {
-	image := cmp.Or(node.Text(n.InstanceInfo["image_name"]), node.Text(n.InstanceInfo["image_source"]))
-	if n.ProvisionState == node.Available || n.ProvisionState == node.DeployFailed {
-		image = "(none)"
+// showRebuilt takes the attributes that the plan of a rebuild has left open. Terraform lets no others change.
+func (m *instanceModel) showRebuilt(i *machine.Instance) {
+	now := *m
+	now.show(i)
+
+	m.State, m.Power, m.ImageURL = now.State, now.Power, now.ImageURL
+	if m.Addresses.IsUnknown() {
+		m.Addresses = now.Addresses
 	}
-	if redact.URLSecrets(image) != redact.URLSecrets(m.Image.ValueString()) {
-		m.Image = types.StringValue(image)
+}
+
+// showImage takes the image from a node.
+func (m *instanceModel) showImage(i *machine.Instance, imported alias) {
+	switch state := i.Node.ProvisionState; {
+	case state == node.Available || state == node.DeployFailed:
+		m.Image = types.StringValue(noImage)
+	case imported.OfFile != "" && i.HasImage(imported.OfNode):
+		m.Image = types.StringValue(imported.OfFile)
+	case !i.HasImage(m.Image.ValueString()):
+		m.Image = types.StringValue(i.Image())
 	}
 }
 

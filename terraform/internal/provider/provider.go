@@ -11,6 +11,7 @@ import (
 	"fmt"
 	"os"
 	"strings"
+	"sync"
 	"time"
 
 	"github.com/hashicorp/terraform-plugin-framework/datasource"
@@ -29,13 +30,17 @@ import (
 type site struct {
 	journal *machine.Journal
 	api     *machine.API  // nil until it is configured
-	timeout time.Duration // of one instance's creation or destruction
+	timeout time.Duration // of an operation whose resource sets none
+
+	refreshed     sync.Map // the IDs of the instances that this plan has read from the state
+	plannedImages sync.Map // the client.Image that this plan will store, by name; without a URL, it is not known yet
 }
 
 type settings struct {
-	API     types.String `tfsdk:"api"`
-	Token   types.String `tfsdk:"token"`
-	Timeout types.String `tfsdk:"timeout"`
+	API       types.String `tfsdk:"api"`
+	Token     types.String `tfsdk:"token"`
+	Timeout   types.String `tfsdk:"timeout"`
+	StateName types.String `tfsdk:"state_name"`
 }
 
 // New returns the provider's constructor.
@@ -49,9 +54,10 @@ func (*site) Metadata(_ context.Context, _ provider.MetadataRequest, r *provider
 
 func (*site) Schema(_ context.Context, _ provider.SchemaRequest, r *provider.SchemaResponse) {
 	r.Schema.Attributes = map[string]schema.Attribute{
-		"api":     schema.StringAttribute{Optional: true},
-		"token":   schema.StringAttribute{Optional: true, Sensitive: true},
-		"timeout": schema.StringAttribute{Optional: true},
+		"api":        schema.StringAttribute{Optional: true},
+		"token":      schema.StringAttribute{Optional: true, Sensitive: true},
+		"state_name": schema.StringAttribute{Optional: true},
+		"timeout":    schema.StringAttribute{Optional: true},
 	}
 }
 
@@ -71,9 +77,32 @@ func (s *site) Configure(ctx context.Context, q provider.ConfigureRequest, r *pr
 		failed(&r.Diagnostics, errors.New("the provider's settings are not known yet: create their sources first"))
 		return
 	}
-	if given, ok := load[settings](ctx, q.Config, &r.Diagnostics); ok {
-		failed(&r.Diagnostics, s.connect(given))
+	given, ok := load[settings](ctx, q.Config, &r.Diagnostics)
+	if !ok || failed(&r.Diagnostics, s.connect(given)) {
+		return
 	}
+
+	if state := given.StateName.ValueString(); state != "" {
+		failed(&r.Diagnostics, s.api.MarkAllocations(ctx, state))
+		s.warnOfLeftovers(&r.Diagnostics)
+	}
+}
+
+func (s *site) warnOfLeftovers(diags *diag.Diagnostics) {
+	if left := s.journal.Left(); len(left) > 0 {
+		diags.AddWarning("An interrupted apply may have left machines that the state lacks",
+			"An apply takes them over: "+strings.Join(left, ", ")+`. The file must have these names for that. `+
+				`If "ferrite allocation list" shows none of them, delete the folder .terraform/ferrite.`)
+	}
+}
+
+// timeoutOf is one entry of a resource's block "timeouts".
+type timeoutOf func(ctx context.Context, otherwise time.Duration) (time.Duration, diag.Diagnostics)
+
+// within gives an operation its deadline.
+func (s *site) within(ctx context.Context, timeout timeoutOf) (context.Context, context.CancelFunc) {
+	limit, _ := timeout(ctx, s.timeout) // the schema has refused a malformed one
+	return context.WithTimeout(ctx, limit)
 }
 
 func (s *site) connect(given settings) (err error) {

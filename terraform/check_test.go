@@ -1,0 +1,104 @@
+// Copyright 2026 The Ferrite Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package main
+
+import (
+	"fmt"
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+)
+
+func typos(t *testing.T, d *demo) {
+	f := newFolder(t, d.urls[0], web)
+	f.apply()
+	before := d.machine(t, "r01n02", "")
+
+	checksum := fmt.Sprintf("checksum = %q", d.image.Checksum)
+	silent := fmt.Sprintf(`image = "http://%s/os.raw"`, freeAddress(t))
+	newImage := strings.Replace(d.imageResource("new", d.image.Checksum), ".raw", ".rav", 1)
+	unknown := `resource "terraform_data" "late" { input = "no_host!" }`
+	for _, c := range []struct{ config, refusal string }{
+		{with(`image = "tinny"`), "unknown_image"},
+		{with(`user_data = "#cloud-config\na: [\n"`), "user data:"},
+		{with(fmt.Sprintf(`image = "%s.missing"`, d.image.URL), checksum), "404"},
+		{with(silent, checksum), "cannot read the image"},
+		{with(silent, checksum, "rebuild = true"), "cannot read the image"},
+		{with("image = ferrite_image.new.name") + newImage, "404"},
+		{with(`root_disk = "nothing"`), "root disk"},
+		{with(`root_disk = "largest"`, "rebuild = true"), "another root disk"},
+		{with(`mac = "52:54:00:ff:ff:ff"`), "no port with mac"},
+		{with(`bond = "eth8,eth9"`), "eth8"},
+		{with(`hostname = "new"`, `selector = "r99*"`), "no_free_machine"},
+		{with(`hostname = "new"`, `selector = ""`), "selector is missing"},
+		{with(`image = "tinny"`, "hostname = terraform_data.late.output") + unknown, "unknown_image"},
+		{with("image = null", "user_data = null", `installer = { kernel = "file:///k" }`), "installer is incomplete"},
+		{with(`user_data_wo = "x"`), "needs a version"},
+	} {
+		f.write(c.config)
+		assert.Contains(t, strings.Join(strings.Fields(f.run(1, "plan")), " "), c.refusal)
+	}
+
+	f.write(with(`selector = "r99*"`))
+	assert.Contains(t, f.run(1, "plan", "-replace=ferrite_instance.web"), "no_free_machine")
+	f.write(with(silent, checksum, "allow_unchecked = true"))
+	assert.Contains(t, f.changes(), "cannot confirm that web can be installed")
+	f.write(with(`hostname = "new"`, `selector = "r01n03"`)) // its own address is no obstacle
+	f.changes()
+
+	f.write(with("hostname = terraform_data.late.output") + unknown)
+	assert.Contains(t, f.changes(), "cannot be checked before r01n02 is erased")
+	f.write(with("hostname = terraform_data.late.output", "rebuild = true") + unknown)
+	assert.Equal(t, map[string]string{"ferrite_instance.web": "invalid_request"}, f.failures("apply"))
+	f.write(with(`hostname = "new"`, `name = "a b"`))
+	assert.Contains(t, f.run(1, "apply", "-auto-approve"), "node r01n02 was left alone")
+
+	assert.Equal(t, before, d.machine(t, "r01n02", ""))
+	f.write(with(`image = "tinny"`))
+	assert.Contains(t, f.run(1, "destroy", "-auto-approve"), "-refresh=false")
+	f.run(0, "destroy", "-auto-approve", "-refresh=false")
+}
+
+// outdatedPlan deletes an image between a plan and its apply.
+func outdatedPlan(t *testing.T, d *demo) {
+	f := newFolder(t, d.urls[0], web)
+	f.apply()
+	before := d.machine(t, "r01n02", "")
+
+	d.ferrite(t, "image", "create", "brief", d.image.URL)
+	f.write(with(`image = "brief"`))
+	f.run(0, "plan", "-out=plan")
+	require.NoError(t, d.api.DeleteImage(t.Context(), "brief"))
+
+	assert.Contains(t, f.run(1, "apply", "plan"), "unknown_image")
+	assert.Equal(t, before, d.machine(t, "r01n02", ""))
+	f.write(web)
+	f.destroy()
+}
+
+func importFromIronic(t *testing.T, d *demo) {
+	d.ferrite(t, "node", "set", "r01n02", "instance_info.image_source="+d.image.URL, "instance_info.image_checksum="+d.image.Checksum)
+	d.ferrite(t, "node", "provision", "deploy", "r01n02", "--wait")
+	require.NoError(t, d.api.Do(t.Context(), "POST", "/v1/allocations", map[string]string{"name": "web", "node": "r01n02"}, nil))
+	before := d.machine(t, "r01n02", "")
+
+	const block = "import {\n to = ferrite_instance.web\n id = \"web\"\n}\n"
+	f := newFolder(t, d.urls[0], block)
+	assert.Contains(t, f.run(0, "plan", "-generate-config-out=generated.tf"), "1 to import, 0 to add, 0 to change, 0 to destroy")
+	require.NoError(t, os.Remove(filepath.Join(f.dir, "generated.tf")))
+
+	f.write(block + with("image = ferrite_image.other.name") + d.imageResource("other", strings.Repeat("0", 64)))
+	assert.Equal(t, map[string]string{"ferrite_instance.web": "deployment_differs"}, f.failures("apply"))
+
+	f.write(block + web)
+	f.apply()
+	f.plansNothing()
+	assert.Equal(t, before, d.machine(t, "r01n02", ""))
+	assert.Len(t, d.nodes(t, "instance_name=web"), 1)
+	f.destroy()
+}

@@ -1,0 +1,147 @@
+// Copyright 2026 The Ferrite Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package machine
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+
+	"ferrite/client"
+	"ferrite/internal/errcode"
+	"ferrite/node"
+)
+
+// sampleSize bounds the machines of each kind that are asked about one instance.
+const sampleSize = 8
+
+var errUnread = errcode.Mark(errcode.InvalidRequest,
+	errors.New("the conductor cannot read the image: check its URL and its server"))
+
+var errOldConductor = errors.New("a conductor before 0.8.0 checks no URL, disk or address: upgrade the cluster")
+
+// InconclusiveError is a check that says nothing about the arguments, for example for lack of a right.
+type InconclusiveError struct{ Cause error }
+
+func (e InconclusiveError) Error() string { return e.Cause.Error() }
+func (e InconclusiveError) Unwrap() error { return e.Cause }
+
+// Successor is an instance that is yet to be created.
+type Successor struct {
+	Name       string // "" = not known yet
+	Selector   string
+	Deployment client.Deployment
+}
+
+// Check returns an error if no machine would accept an instance. old is released first; it has no node if none is.
+func (a *API) Check(ctx context.Context, next Successor, old *Instance) error {
+	replaces := old.Node.UUID != ""
+	if replaces && next.Name != "" {
+		if err := a.checkName(ctx, next.Name, old); err != nil {
+			return err
+		}
+	}
+
+	kinds := []string{free, ""} // the same apply may release any machine
+	if replaces {
+		kinds = []string{usable + " instance_uuid=" + old.ID, soonFree, free}
+	}
+
+	var refusal error
+	for _, kind := range kinds {
+		nodes, err := a.someNodes(ctx, next.Selector+kind, sampleSize)
+		if err != nil {
+			return err
+		}
+		for _, uuid := range nodes {
+			err := a.checkOn(ctx, uuid, next.Deployment, old)
+			if !isRefusal(err) {
+				return err
+			}
+			refusal = cmp.Or(refusal, err)
+		}
+	}
+
+	if refusal == nil && replaces {
+		return errcode.Mark(errcode.NoFreeMachine, fmt.Errorf("no machine of %q can take the place of %s: "+
+			"free one, or widen the selector", next.Selector, old.NodeName()))
+	}
+	return verdict(refusal)
+}
+
+// PrepareReplacement repeats a plan's check just before an erasure: the plan may be old, or a reader may have made it.
+// An allocation has no dry run, so the instance that is about to end tries out the new name.
+func (a *API) PrepareReplacement(ctx context.Context, next Successor, id string) error {
+	old, err := a.Find(ctx, id)
+	if err != nil || old.Node.UUID == "" {
+		return err
+	}
+
+	err = a.Check(ctx, next, old)
+	if errors.Is(err, errOldConductor) {
+		err = nil
+	}
+	hasNewName := next.Name != "" && next.Name != old.Name && !a.Journal.HasLeft(next.Name)
+	if err == nil && hasNewName {
+		err = a.Rename(ctx, old, next.Name)
+	}
+
+	if err != nil {
+		return fmt.Errorf("node %s was left alone, because its replacement would fail: %w", old.NodeName(), err)
+	}
+	return nil
+}
+
+func (a *API) checkName(ctx context.Context, name string, old *Instance) error {
+	namesake, err := a.Allocation(ctx, name)
+	switch {
+	case IsGone(err):
+		return nil
+	case err == nil && namesake.UUID != old.ID && !a.Journal.HasLeft(name):
+		return nameTaken(name)
+	default:
+		return err
+	}
+}
+
+// checkOn asks the conductor about one machine. An image that only machines can reach passes if nothing is at stake.
+func (a *API) checkOn(ctx context.Context, uuid string, d client.Deployment, old *Instance) error {
+	answer, err := ask(ctx, a, func() (*client.Deployed, error) { return a.Client.CheckDeployment(ctx, uuid, old.Node.UUID, d) })
+	switch {
+	case client.CodeOf(err) == errcode.UnknownRoute:
+		return a.checkOnOldConductor(ctx, d, old)
+	case err == nil && answer.ImageUnread && old.Node.UUID != "":
+		return errUnread
+	default:
+		return err
+	}
+}
+
+// checkOnOldConductor uses the dry run of 0.7.0, which checks the form of a request before it looks at the node's state.
+func (a *API) checkOnOldConductor(ctx context.Context, d client.Deployment, old *Instance) error {
+	if old.Node.UUID == "" {
+		return nil
+	}
+
+	_, err := a.dryRun(ctx, old, d)
+	onlyFormChecked := old.Node.ProvisionState == node.Active // otherwise what a failed deployment has left counts too
+	if client.CodeOf(err) == errcode.UnknownImage || onlyFormChecked && blamesArguments(err) {
+		return err
+	}
+	return InconclusiveError{errOldConductor}
+}
+
+func blamesArguments(err error) bool {
+	return slices.Contains([]string{errcode.InvalidRequest, errcode.UnknownImage, errcode.TooLarge}, client.CodeOf(err))
+}
+
+// verdict sets the refusals apart that are not about the arguments.
+func verdict(err error) error {
+	if isRefusal(err) && !blamesArguments(err) {
+		return InconclusiveError{err}
+	}
+	return err
+}

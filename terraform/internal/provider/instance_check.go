@@ -1,0 +1,90 @@
+// Copyright 2026 The Ferrite Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package provider
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"maps"
+	"slices"
+
+	"github.com/hashicorp/terraform-plugin-framework/diag"
+	"github.com/hashicorp/terraform-plugin-framework/resource"
+
+	"ferrite/client"
+	"ferrite/terraform/internal/machine"
+)
+
+// waysAround mentions a destroy, because that begins with an ordinary plan, which a provider cannot tell from others.
+const waysAround = "If it will work in the apply, set allow_unchecked = true. To destroy without this check, add -refresh=false."
+
+// knownDeployment returns what a plan can check of a deployment. Without its image or its installer, that is nothing.
+func (k instances) knownDeployment(a arguments) (d client.Deployment, ok bool) {
+	d = a.deployment()
+	if planned, found := k.site.plannedImages.Load(d.Image); found && d.Image != "" {
+		image := planned.(client.Image)
+		if image.URL == "" {
+			return d, false
+		}
+		if d.Checksum == "" && d.Format == "" { // the conductor refuses these beside a name
+			d.Image, d.Checksum, d.Format = image.URL, image.Checksum, image.Format
+		}
+	}
+
+	needed := slices.Collect(maps.Values(a.Installer.Attributes()))
+	if !a.Installer.IsNull() { // its answer file may ask for them
+		needed = append(needed, a.IP, a.Gateway, a.DNS, a.MAC)
+	}
+	needed = append(needed, a.Image, a.Checksum, a.Installer, a.OtherReader)
+	return d, !anyUnknown(needed...)
+}
+
+// checkCreation fails the plan of an instance that no machine would accept. old has no node unless one is released for it.
+func (k instances) checkCreation(ctx context.Context, next *instanceModel, old *machine.Instance, r *resource.ModifyPlanResponse) {
+	d, checkable := k.knownDeployment(next.arguments)
+	values := append(slices.Collect(maps.Values(next.installed())), next.WriteOnly, next.Selector)
+	incomplete := !checkable || anyUnknown(values...)
+	if incomplete && old.Node.UUID != "" {
+		r.Diagnostics.AddWarning("Some arguments cannot be checked before "+old.NodeName()+" is erased",
+			"They become known only in the apply. Apply their sources first with -target, or set rebuild = true.")
+	}
+	if !checkable {
+		return
+	}
+
+	successor := machine.Successor{Name: next.Name.ValueString(), Selector: next.Selector.ValueString(), Deployment: d}
+	if next.Selector.IsUnknown() {
+		successor.Selector = "*"
+	}
+	reportCheck(k.site.api.Check(ctx, successor, old), next, &r.Diagnostics)
+
+	if !next.AllowUnchecked.ValueBool() {
+		successor.Deployment.UserData = next.UserData.ValueString() // a plan's file must not have write-only data
+		writeNote(ctx, r.Private, successorNote, successor)
+	}
+}
+
+// checkRebuild checks what is known. The rest is checked by the rebuild itself, before it stops the system.
+func (k instances) checkRebuild(ctx context.Context, old, next *instanceModel, i *machine.Instance, diags *diag.Diagnostics) {
+	if d, checkable := k.knownDeployment(next.arguments); checkable {
+		reportCheck(k.site.api.CheckRebuild(ctx, i, reinstallation(old, next, d)), next, diags)
+	}
+}
+
+func reinstallation(old, next *instanceModel, d client.Deployment) machine.Reinstallation {
+	return machine.Reinstallation{Deployment: d, Drops: next.drops(old.arguments), AllowUnread: next.AllowUnchecked.ValueBool()}
+}
+
+func reportCheck(err error, next *instanceModel, diags *diag.Diagnostics) {
+	_, inconclusive := errors.AsType[machine.InconclusiveError](err)
+	switch {
+	case err == nil:
+	case inconclusive || next.AllowUnchecked.ValueBool():
+		diags.AddWarning("The plan cannot confirm that "+cmp.Or(next.Name.ValueString(), "an instance")+" can be installed", err.Error())
+	default:
+		failed(diags, fmt.Errorf("%w\n\n%s", err, waysAround))
+	}
+}
