@@ -42,6 +42,7 @@ func TestOpenTofu(t *testing.T) {
 		{"interrupted rebuild", interruptedRebuild},
 		{"no waiting", noWaiting},
 		{"arguments", allArguments},
+		{"installer", installer},
 		{"example", example},
 		{"week", week},
 		{"bad day", badDay},

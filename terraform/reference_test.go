@@ -5,6 +5,7 @@ package main
 
 import (
 	"encoding/json"
+	"fmt"
 	"os"
 	"regexp"
 	"slices"
@@ -93,5 +94,24 @@ func example(t *testing.T, d *demo) {
 	require.Len(t, found, 1, b)
 	network, _ := json.Marshal(found[0].InstanceInfo["network_data"])
 	assert.Contains(t, string(network), `"vlan_id":120`)
+	f.destroy()
+}
+
+func installer(t *testing.T, d *demo) {
+	config := with("image = null", "user_data = null", fmt.Sprintf(`installer = {
+		  kernel           = "%sagent.kernel"
+		  initrd           = "%[1]sagent.ramdisk"
+		  kernel_arguments = "inst.ks=__FERRITE_ANSWER_URL__"
+		  answer_file      = "poweroff\n%%post\ncurl __FERRITE_DONE_URL__\n%%end\n"
+		  timeout          = 120
+		}`, strings.TrimSuffix(d.image.URL, "tiny.raw")))
+	f := newFolder(t, d.urls[0], config)
+	f.apply()
+	f.plansNothing()
+
+	f.write(strings.Replace(config, "= 120", "= 180", 1))
+	assert.Contains(t, f.changes(), "0 to add, 1 to change, 0 to destroy")
+	f.write(strings.Replace(config, "poweroff", "reboot", 1))
+	assert.Contains(t, f.changes(), "The disks of r01n02 will be erased")
 	f.destroy()
 }
