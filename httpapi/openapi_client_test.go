@@ -28,7 +28,6 @@ var oneSided = map[string]string{
 	"Deployment.seen":           "the command plans its waves with it",
 	"Deployment.skip_installed": "for jobs, whose arguments are a map",
 	"Deployment.spare_reserved": "for jobs, whose arguments are a map",
-	"Deployment.configdrive":    "a provision request takes a whole drive",
 }
 
 func TestTheClientsTypesMatchOpenAPI(t *testing.T) {
