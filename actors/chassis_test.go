@@ -17,6 +17,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"ferrite/bmc"
+	"ferrite/bmc/bmctest"
 	"ferrite/bmc/redfish"
 	"ferrite/internal/bubble"
 	"ferrite/internal/memnet"
@@ -32,6 +33,7 @@ type sledRig struct {
 	fleet  *sim.Fleet
 	server *simredfish.Server
 	driver *bmc.Driver
+	cfg    redfish.Config
 	nodes  []*node.Node
 
 	deaf   atomic.Bool // requests are lost
@@ -70,6 +72,7 @@ func newSledRig(t *testing.T, systems int, answer time.Duration, auth string) *s
 		conn, err := network.DialContext(ctx, "tcp", to.String())
 		return sledConn{conn, &r.deaf}, err
 	}
+	r.cfg = cfg
 	client := redfish.New(cfg)
 	t.Cleanup(func() {
 		client.Close(context.Background())
@@ -266,4 +269,25 @@ func TestWaitingSledsDoNotSendARejectedPassword(t *testing.T) {
 		r.askAll(t, bmc.ErrLogin)
 		require.Equal(t, 2, r.server.BMC(0).Stats().RefusedLogins, "those that were in flight")
 	})
+}
+
+func TestSledConformance(t *testing.T) {
+	for _, auth := range []string{"session", "basic"} {
+		t.Run(auth, func(t *testing.T) {
+			bmctest.RunDevice(t, bubble.Test, func(t *testing.T) bmctest.Device {
+				r := newSledRig(t, 32, time.Second, auth)
+				return bmctest.Device{
+					Start: func() *bmc.Driver {
+						client := redfish.New(r.cfg)
+						t.Cleanup(func() { client.Close(context.Background()) })
+						return client.Drivers()["redfish"]
+					},
+					Nodes:          r.nodes,
+					ChangePassword: func() { r.fleet.BMC(0).SetPassword("changed") },
+					RefusedLogins:  func() int { return r.server.BMC(0).Stats().RefusedLogins },
+					Faults:         []func(){func() { r.server.BMC(0).SetFault(simredfish.SledHangs) }},
+				}
+			})
+		})
+	}
 }

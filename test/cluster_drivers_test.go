@@ -169,3 +169,23 @@ func TestADriverProgramThatDiesCausesNoMaintenance(t *testing.T) { // S24
 		return err
 	}))
 }
+
+func TestAnOutletIsKnownUnderAnySpelling(t *testing.T) { // S15, B1
+	t.Parallel()
+	dir, _ := guidesDriver(t)
+	s, f := newSite(t, "--drivers-dir", dir, "--enabled-hardware-types", "pdu"), newFarm(t, 1)
+	host, port, _ := net.SplitHostPort(f.control)
+	require.NoError(t, os.WriteFile(dir+"/pw", []byte(pduPassword), 0o600))
+	must(t, "--driver pdu", "bmc", "check", host, "--program", dir+"/pdu", "--bmc-port", port,
+		"--set", "plugin_system=0", "--bmc-password-file", dir+"/pw")
+	enrollOutlet(s, f)
+
+	out, err := exec.Command(binary, "node", "enroll", "m1", "--driver", "pdu", "--bmc", host,
+		"--set", "plugin_system=7,00", "--api", s.api).CombinedOutput()
+	require.Error(t, err)
+	assert.Contains(t, string(out), "shares an outlet with node m0")
+
+	info := map[string]any{"plugin_address": host, "plugin_port": port, "plugin_system": "00"}
+	s.expect(http.StatusCreated, "POST", "/v1/nodes", map[string]any{"name": "m1", "driver": "pdu", "driver_info": info})
+	assert.Contains(t, fmt.Sprint(s.expect(http.StatusOK, "GET", "/v1/nodes/m1/validate", nil)), "is also that of node")
+}

@@ -7,6 +7,7 @@ import (
 	"encoding/json"
 	"fmt"
 	"maps"
+	"net"
 	"net/http"
 	"os"
 	"os/exec"
@@ -66,7 +67,7 @@ func TestNoValueAddsAnOptionOfAFenceAgent(t *testing.T) {
 		}
 	}
 
-	adapter := exec.Command(fenceAdapter, wrapper(t, "cat >>"+seen), "ssh=1")
+	adapter := exec.Command(fenceAdapter, plugAgent(t, "cat >>"+seen), "ssh=1")
 	adapter.Stdin = strings.NewReader(calls)
 	answers, err := adapter.Output()
 	require.NoError(t, err)
@@ -78,7 +79,7 @@ func TestNoValueAddsAnOptionOfAFenceAgent(t *testing.T) {
 func TestAFenceAgentEndsAtTheDeadlineWhileItsAdapterIsPaused(t *testing.T) { // S24
 	t.Parallel()
 	file := filepath.Join(t.TempDir(), "pid")
-	adapter := exec.Command(fenceAdapter, wrapper(t, "sleep 100 & echo $! >"+file+"; wait"))
+	adapter := exec.Command(fenceAdapter, plugAgent(t, "sleep 100 & echo $! >"+file+"; wait"))
 	adapter.SysProcAttr = &syscall.SysProcAttr{Setpgid: true}
 	input, err := adapter.StdinPipe()
 	require.NoError(t, err)
@@ -93,4 +94,51 @@ func TestAFenceAgentEndsAtTheDeadlineWhileItsAdapterIsPaused(t *testing.T) { // 
 		command, _ := os.ReadFile("/proc/" + child + "/cmdline")
 		return len(command) == 0
 	})
+}
+
+// plugAgent returns an agent that has the option "plug", and runs a command.
+func plugAgent(t *testing.T, command string) string {
+	return wrapper(t, `[ "$2" = metadata ] && exec echo '<parameter name="plug"/>'`+"\n"+command)
+}
+
+func askAdapter(t *testing.T, values map[string]any, arguments ...string) string {
+	adapter := exec.Command(fenceAdapter, arguments...)
+	adapter.Stdin = strings.NewReader(fenceCall(t, time.Minute, values))
+	answer, err := adapter.Output()
+	require.NoError(t, err)
+	return string(answer)
+}
+
+func TestAFenceAgentGetsOnlyASystemThatItSelectsBy(t *testing.T) {
+	t.Parallel()
+	for _, c := range []struct{ agent, option, system, want string }{
+		{"redfish", "ssl=1", "Sled0", "selects no machine by plug"},
+		{"redfish", "system_url=/S/{system}", "Sled0", "selects no machine by system_url"},
+		{"redfish", "systems_uri=/S/{system}", "", "needs plugin_system"},
+		{"redfish", "systems_uri=/S/{system}", "Sled0", "systems_uri=/S/Sled0"},
+		{"netio", "plug=1", "2", "for all nodes"},
+		{"netio", "power_wait=0", "2,3", "plug=2,3"},
+	} {
+		echoes := wrapper(t, `[ "$2" = metadata ] && exec /usr/sbin/fence_`+c.agent+` "$@"; cat; exit 1`)
+		assert.Contains(t, askAdapter(t, map[string]any{"system": c.system}, echoes, c.option), c.want)
+	}
+}
+
+func TestAFenceAgentsLoginCountsAsRefusedOnlyIfTheDeviceTalks(t *testing.T) {
+	t.Parallel()
+	agent := plugAgent(t, "echo Unable to connect/login to fencing device; exit 1")
+	for greeting, want := range map[string]string{"100 HELLO": `"login"`, "": `"failed"`} {
+		device, err := net.Listen("tcp", "127.0.0.1:0")
+		require.NoError(t, err)
+		defer device.Close()
+		go func() {
+			if conn, err := device.Accept(); err == nil {
+				fmt.Fprint(conn, greeting)
+				conn.Close()
+			}
+		}()
+
+		_, port, _ := net.SplitHostPort(device.Addr().String())
+		assert.Contains(t, askAdapter(t, map[string]any{"port": port, "state": "status"}, agent), want)
+	}
 }

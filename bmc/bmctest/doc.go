@@ -10,6 +10,7 @@
 //	}
 //
 // A Harness holds a driver, one of its nodes, and direct access to the machine.
+// A driver that reaches many machines through one device must also pass RunDevice.
 //
 // # Concurrency
 //

@@ -13,6 +13,7 @@ import (
 
 	"ferrite/bmc/ipmi/engine"
 	"ferrite/bmc/ipmi/rmcp"
+	"ferrite/internal/shared/turns"
 	"ferrite/node"
 )
 
@@ -124,7 +125,7 @@ func (d driver) awaitTurn(ctx context.Context, n *node.Node) error {
 	if err != nil {
 		return ctx.Err() // the command reports the other one
 	}
-	return d.e.AwaitTurn(ctx, k)
+	return d.e.AwaitTurn(turns.For(ctx, n), k)
 }
 
 // stillThere wraps the asker of a blade, so that a blade that has begun to hang ends the walk through its records. The engine can only

@@ -513,3 +513,21 @@ func TestOneRefusalAnswersForAllBlades(t *testing.T) {
 		}
 	})
 }
+
+func TestChassisConformance(t *testing.T) {
+	bmctest.RunDevice(t, onFakeClock, func(t *testing.T) bmctest.Device {
+		c, cfg := newEnclosure(t, 12, false, ""), patient()
+		cfg.MinCommandInterval, cfg.AuthBackOff = 5*time.Second, Defaults().AuthBackOff
+		device := bmctest.Device{
+			Start:          func() *bmc.Driver { return started(t, cfg).Driver() },
+			ChangePassword: func() { c.Controller(0).SetPassword("changed") },
+			RefusedLogins:  func() int { return int(c.Stats().AuthFailures) },
+			Faults:         []func(){func() { c.BMC(0).SetDead(true) }, func() { c.BMC(1).SetBridgeFault(sim.BridgeAbsent) }},
+		}
+		for i := range 12 {
+			c.BMC(i).SetPower(true)
+			device.Nodes = append(device.Nodes, c.node(i))
+		}
+		return device
+	})
+}

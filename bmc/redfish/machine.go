@@ -16,6 +16,7 @@ import (
 	"ferrite/bmc/redfish/engine"
 	"ferrite/bmc/redfish/resource"
 	"ferrite/internal/queuetime"
+	"ferrite/internal/shared/turns"
 	"ferrite/node"
 )
 
@@ -75,7 +76,7 @@ func (d driver) call(ctx context.Context, n *node.Node, command string, p bmc.Pe
 		limit += min(d.cfg.UploadTimeout, math.MaxInt64-limit)
 	}
 	clock := cmp.Or(queuetime.Of(ctx), queuetime.New(queuetime.Longest))
-	ctx, cancel := clock.WithTimeout(ctx, limit, longCall(limit))
+	ctx, cancel := clock.WithTimeout(turns.For(ctx, n), limit, longCall(limit))
 	defer cancel()
 	m := &machine{target: t, ctx: ctx, cfg: &d.cfg, driver: d, node: n, client: d.engine.Open(t.Place), permit: p}
 	m.waited = waitedHere(ctx, n)

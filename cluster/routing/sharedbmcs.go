@@ -12,6 +12,7 @@ import (
 
 	"github.com/cespare/xxhash/v2"
 
+	"ferrite/internal/shared/outlets"
 	"ferrite/node"
 	"ferrite/persistence"
 )
@@ -43,6 +44,7 @@ type SharedBMCs struct {
 	intruders map[string]*node.Node // by UUID
 
 	identities identities
+	outlets    outlets.Index
 
 	reading sync.Mutex // held during readInventories; it is taken before mu
 }
@@ -84,9 +86,11 @@ func (e *SharedBMCs) load() {
 	e.ports, e.intruders = map[uint16]struct{}{}, map[string]*node.Node{}
 	e.second, e.stale = 0, true
 	e.identities = newIdentities()
+	e.outlets = outlets.Index{}
 	e.store.Nodes(nil, func(n *node.Node) bool {
 		e.identities.put(n.UUID, n)
 		e.putPlace(n.UUID, n)
+		e.putOutlets(n.UUID, n)
 		e.put(n.UUID, n)
 		return true
 	})
@@ -107,6 +111,7 @@ func (e *SharedBMCs) follow(ctx context.Context) error {
 				n, _ := c.Value.(*node.Node)
 				e.put(c.Key.ID, n)
 				e.putPlace(c.Key.ID, n)
+				related = append(related, e.putOutlets(c.Key.ID, n)...)
 				related = append(related, e.identities.put(c.Key.ID, n)...)
 			}
 		}

@@ -9,6 +9,7 @@ import (
 
 	"github.com/cespare/xxhash/v2"
 
+	"ferrite/internal/shared/outlets"
 	"ferrite/node"
 )
 
@@ -39,8 +40,29 @@ func (e *SharedBMCs) Warning(n *node.Node, sees func(*node.Node) bool) string {
 // others returns the other nodes with n's machine that keep accepts.
 func (e *SharedBMCs) others(n *node.Node, keep func(*node.Node) bool) []*node.Node {
 	found := e.atSameAddress(n, keep)
-	for _, other := range e.otherWays(n) {
+	for _, other := range slices.Concat(e.otherWays(n), e.atSameOutlet(n)) {
 		if keep(other) {
+			found = append(found, other)
+		}
+	}
+	return found
+}
+
+// putOutlets notes the outlets of a node, nil = it is gone, and returns the nodes that share or shared one. mu is held.
+func (e *SharedBMCs) putOutlets(uuid string, n *node.Node) []string {
+	before, now := e.outlets.Place(uuid), outlets.Of(e.drivers, n)
+	e.outlets.Put(uuid, now)
+	return append(e.outlets.Others(uuid, before), e.outlets.Others(uuid, now)...)
+}
+
+// atSameOutlet returns the nodes that have one of n's outlets under another spelling.
+func (e *SharedBMCs) atSameOutlet(n *node.Node) (found []*node.Node) {
+	e.mu.RLock()
+	uuids := e.outlets.Others(n.UUID, outlets.Of(e.drivers, n))
+	e.mu.RUnlock()
+
+	for _, uuid := range uuids {
+		if other, ok := e.store.Node(uuid); ok {
 			found = append(found, other)
 		}
 	}

@@ -6,7 +6,7 @@ package drivers
 import (
 	"slices"
 
-	"ferrite/conductor/internal/plugin"
+	"ferrite/internal/shared/plugin"
 	"ferrite/node"
 )
 

@@ -16,6 +16,7 @@ import (
 
 	"ferrite/fleet/enroll/intake"
 	"ferrite/internal/hostaddr"
+	"ferrite/internal/shared/outlets"
 	"ferrite/inventory/wire"
 	"ferrite/node"
 )
@@ -56,6 +57,7 @@ type Machine struct {
 	endpoint                string // host and port of the BMC
 	maintenance             string // the reason
 	lacksBMC, lacksPassword bool
+	outlets                 outlets.Place
 	addsBMC                 bool // its node was enrolled without one
 }
 
@@ -123,6 +125,7 @@ func newMachine(r Record, defaults map[string]any, drivers node.Catalog) (*Machi
 	}
 	probe.DriverInfo = n.DriverInfo
 	m.Name, m.BMC = cmp.Or(n.Name, n.UUID), drivers.MachineOf(probe)
+	m.outlets = outlets.Of(drivers.Drivers, probe)
 	m.power, m.endpoint = probe.Interfaces["power"], drivers.Endpoint(probe)
 	if reach.Address != "" {
 		err = m.readLogin(r, row, probe, drivers)

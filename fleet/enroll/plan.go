@@ -72,6 +72,7 @@ func Plan(records []Record, defaults map[string]any, enrolled []Enrolled, driver
 	var machines []*Machine
 	var found problems
 	claimed := map[string]*Machine{}
+	outlets := newOutletBook(enrolled, drivers)
 	claim := func(m *Machine, key string) (isNew bool) {
 		if first := claimed[key]; first != nil {
 			found.add(m.Source, fmt.Sprintf("%s is also given for %s (%s)", key, first.Name, first.Source))
@@ -112,6 +113,9 @@ func Plan(records []Record, defaults map[string]any, enrolled []Enrolled, driver
 		}
 		if claim(m, "name "+m.Name); m.BMC != "" {
 			claim(m, "BMC "+m.BMC)
+			if err := outlets.claim(m.Name, m.outlets); err != nil {
+				found.add(m.Source, err.Error())
+			}
 		}
 		var missing []map[string]any
 		for _, port := range m.Ports {

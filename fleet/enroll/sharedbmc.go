@@ -7,6 +7,7 @@ import (
 	"maps"
 	"slices"
 
+	"ferrite/internal/shared/outlets"
 	"ferrite/node"
 )
 
@@ -34,6 +35,7 @@ func SharedAfter(enrolled []Enrolled, names []string, info map[string]any, drive
 		return found
 	}
 	nodesOf, gains := map[string][]string{}, map[string]bool{}
+	var book outlets.Index
 	for i := range enrolled {
 		e := &enrolled[i]
 		n := e.probe()
@@ -47,10 +49,13 @@ func SharedAfter(enrolled []Enrolled, names []string, info map[string]any, drive
 			gains[machine] = gains[machine] || machine != before
 		}
 		nodesOf[machine] = append(nodesOf[machine], e.label())
+		book.Put(e.label(), outlets.Of(drivers.Drivers, n))
 	}
 	for _, machine := range slices.Sorted(maps.Keys(gains)) {
-		if gains[machine] && machine != "" && len(nodesOf[machine]) > 1 {
-			groups = append(groups, nodesOf[machine])
+		first := nodesOf[machine][0]
+		group := slices.Concat(nodesOf[machine], book.Others(first, book.Place(first)))
+		if gains[machine] && machine != "" && len(group) > 1 {
+			groups = append(groups, group)
 		}
 	}
 	return groups

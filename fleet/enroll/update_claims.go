@@ -36,6 +36,7 @@ func (u *updater) checkClaims(rows []*rowUpdate) {
 			}
 		}
 	}
+	u.checkOutlets(rows)
 	u.checkIPs(rows)
 	u.checkSorted(rows)
 }

@@ -82,6 +82,7 @@ func TestPlantedViolations(t *testing.T) {
 		{"internal uses nothing", "internal/config/a.go", "package config\n\nimport _ \"ferrite/node\"", "internal/ imports no other top-level folder"},
 		{"nor with a row", "internal/lldp/a.go", "// Package lldp has a row.\npackage lldp\n\nimport _ \"ferrite/httpapi/internal/new\"", "internal/ imports no other top-level folder"},
 		{"nor in its tests", "internal/config/a_test.go", "package config\n\nimport _ \"ferrite/node\"", "internal/ imports no other top-level folder"},
+		{"nor through shared code", "internal/config/a_test.go", "package config\n\nimport _ \"ferrite/internal/shared/lockout\"", "internal/ imports no other top-level folder"},
 		{"its tests may use internal", "internal/config/a_test.go", "package config\n\nimport _ \"ferrite/internal/slow\"", ""},
 		{"internal uses no internal", "internal/config/a.go", "package config\n\nimport _ \"ferrite/internal/udpbatch\"", "without a row imports nothing of ours"},
 		{"a private package may be used", "httpapi/a.go", "package httpapi\n\nimport _ \"ferrite/httpapi/internal/new\"", ""},

@@ -138,14 +138,16 @@ func checkImports(pkg string, f source) []string {
 }
 
 // checkLibrary keeps the top-level internal folder below all others, whatever the map allows, and in tests too.
+// Only internal/shared follows the map instead.
 func checkLibrary(pkg string, f source) []string {
-	if !within(pkg, "internal") {
+	if !within(pkg, "internal") || within(pkg, "internal/shared") {
 		return nil
 	}
 	var wrong []string
 	for _, s := range f.ast.Imports {
 		imported, _ := strconv.Unquote(s.Path.Value)
-		if within(imported, module) && !within(imported, module+"/internal") {
+		isLibrary := within(imported, module+"/internal") && !within(imported, module+"/internal/shared")
+		if within(imported, module) && !isLibrary {
 			wrong = append(wrong, fmt.Sprintf("%s: %s imports %s: internal/ imports no other top-level folder, so move the code to its subject", f.set.Position(s.Pos()), pkg, imported))
 		}
 	}

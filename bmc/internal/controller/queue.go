@@ -9,6 +9,8 @@ import (
 	"slices"
 	"sync"
 	"time"
+
+	"ferrite/internal/shared/turns"
 )
 
 // PerSystem is the most requests in flight for one system, and so for a lone BMC.
@@ -24,6 +26,7 @@ const (
 // Request is what the queue knows of a request.
 type Request struct {
 	System   string // "" = the node names none, or it is for the controller itself, such as a login
+	Path     string // may lie in another system, as when a health check looks for baseboards
 	Reading  bool   // of the power sync
 	Password bool   // it carries one, so each request in flight could count towards a lock-out
 }
@@ -43,6 +46,7 @@ const (
 type Queue struct {
 	mu      sync.Mutex // guards below, and the systems
 	busy    [lanes]int // requests in flight
+	overdue int        // see watchReading
 	proven  int        // systems that exist
 	systems map[string]*system
 	waiting []*waiter
@@ -75,11 +79,14 @@ type Place struct {
 	request Request
 	system  *system // nil = the request names none
 	lane    lane
-	began   time.Time // zero = the BMC is not shared
+	began   time.Time   // zero = the BMC is not shared
+	weight  int         // how many of its system's places it takes
+	watch   *time.Timer // see watchReading
 }
 
 type waiter struct {
 	Place
+	rank     turns.Rank
 	admitted chan struct{}
 }
 
@@ -124,10 +131,12 @@ func (q *Queue) admit(p *Place) bool {
 	room := width
 	p.lane = commands
 	switch s := p.system; {
-	case s != nil && s.busy >= PerSystem:
+	case s != nil && s.busy+p.weight > PerSystem:
 		return false
 	case s != nil && s.hangs:
 		p.lane, room = hanging, max(width/hangingPart, 1)
+	case p.request.Reading && q.overdue > 0:
+		p.lane = readings
 	case p.request.Reading:
 		p.lane, room = readings, width-1
 	}
@@ -137,10 +146,11 @@ func (q *Queue) admit(p *Place) bool {
 
 	q.busy[p.lane]++
 	if p.system != nil {
-		p.system.busy++
+		p.system.busy += p.weight
 	}
 	if q.shared() {
 		p.began = time.Now()
+		q.watchReading(p)
 	}
 	return true
 }
@@ -148,8 +158,11 @@ func (q *Queue) admit(p *Place) bool {
 // Enter waits for a place, which the caller must Leave.
 func (q *Queue) Enter(ctx context.Context, r Request) (Place, error) {
 	q.mu.Lock()
-	p := Place{request: r, system: q.system(r.System)}
+	p := Place{request: r, system: q.system(r.System), weight: 1}
 	shared := q.shared()
+	if shared {
+		q.chargeNeighbour(&p)
+	}
 	if s := p.system; s != nil {
 		if shared && s.outlasts(ctx) {
 			q.mu.Unlock()
@@ -162,11 +175,11 @@ func (q *Queue) Enter(ctx context.Context, r Request) (Place, error) {
 		return p, nil
 	}
 
-	w := &waiter{p, make(chan struct{})}
+	w := &waiter{p, turns.RankOf(ctx), make(chan struct{})}
 	if shared && r.System == "" { // all others may need this login
 		q.waiting = slices.Insert(q.waiting, 0, w)
 	} else {
-		q.waiting = append(q.waiting, w)
+		q.lineUp(w)
 	}
 	q.mu.Unlock()
 
@@ -210,12 +223,18 @@ func (q *Queue) Leave(p Place, o Outcome) {
 	q.mu.Lock()
 	defer q.mu.Unlock()
 	q.busy[p.lane]--
+	if p.watch != nil && !p.watch.Stop() {
+		q.overdue--
+	}
 	if p.system != nil {
 		q.learn(p, o)
-		p.system.busy--
+		p.system.busy -= p.weight
 		p.system.users--
 	}
+	q.admitWaiting()
+}
 
+func (q *Queue) admitWaiting() {
 	q.waiting = slices.DeleteFunc(q.waiting, func(w *waiter) bool {
 		admitted := q.admit(&w.Place)
 		if admitted {

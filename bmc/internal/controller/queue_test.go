@@ -79,3 +79,19 @@ func TestClocksRunWhileTheControllerIsSilent(t *testing.T) { // S9
 		require.Zero(t, q.pauses.Len())
 	})
 }
+
+func TestALookAtAHangingNeighbourMarksTheNeighbour(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		q := &Queue{}
+		q.Shared("/systems/a")
+		look := Request{System: "/systems/b", Path: "/Systems/A/LogServices", Password: true}
+		require.Equal(t, 1, places(t, q, look))
+
+		p, err := q.Enter(t.Context(), look)
+		require.NoError(t, err)
+		time.Sleep(hangTime)
+		q.Leave(p, Failed)
+		require.True(t, q.systems["/systems/a"].hangs)
+		require.False(t, q.systems["/systems/b"].hangs)
+	})
+}

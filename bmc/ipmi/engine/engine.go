@@ -18,8 +18,9 @@ import (
 	"time"
 
 	"ferrite/bmc"
-	"ferrite/bmc/internal/hostnames"
 	"ferrite/bmc/ipmi/rmcp"
+	"ferrite/internal/shared/hostnames"
+	"ferrite/internal/shared/turns"
 	"ferrite/inventory/health"
 )
 
@@ -33,7 +34,7 @@ type Engine struct {
 	seed  maphash.Seed
 	names *hostnames.Resolver
 	stop  context.CancelFunc // ends the lookups
-	turns turnstiles
+	turns turns.Queue        // for the changes of blades
 
 	starts startAccount
 	share  atomic.Int32 // see Share

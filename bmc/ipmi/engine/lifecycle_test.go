@@ -14,8 +14,8 @@ import (
 	"testing"
 
 	"ferrite/bmc"
-	"ferrite/bmc/internal/hostnames"
 	"ferrite/bmc/ipmi/rmcp"
+	"ferrite/internal/shared/hostnames"
 	"ferrite/internal/testwait"
 	"ferrite/sim"
 )

@@ -8,8 +8,8 @@ import (
 	"fmt"
 	"time"
 
-	"ferrite/bmc/internal/lockout"
 	"ferrite/bmc/ipmi/rmcp"
+	"ferrite/internal/shared/lockout"
 	"ferrite/node"
 )
 

@@ -6,7 +6,7 @@ package engine
 import (
 	"testing"
 
-	"ferrite/bmc/internal/lockout"
+	"ferrite/internal/shared/lockout"
 )
 
 // Any project can name a BMC with a wrong password. That must not stop the readings under a login that works.

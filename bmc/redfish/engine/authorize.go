@@ -12,8 +12,8 @@ import (
 
 	"ferrite/bmc"
 	"ferrite/bmc/internal/controller"
-	"ferrite/bmc/internal/lockout"
 	"ferrite/bmc/redfish/resource"
+	"ferrite/internal/shared/lockout"
 )
 
 // A rejected request is not a refused login. Only the latter counts towards a lock-out (lockout.go). A session that is replaced may
@@ -41,7 +41,7 @@ func (c *Client) authorized(ctx context.Context, by Caller, x *exchange) (err er
 			}
 		}
 		x.Credential = cred.header
-		x.queued = controller.Request{System: by.System, Reading: by.reading, Password: !cred.token && cred.header != ""}
+		x.queued = controller.Request{System: by.System, Path: x.Target, Reading: by.reading, Password: !cred.token && cred.header != ""}
 		if err = c.send(ctx, by.priority, x); err == nil {
 			c.accepted(by.priority, cred)
 			return nil

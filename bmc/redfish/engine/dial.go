@@ -9,9 +9,9 @@ import (
 	"net/netip"
 	"time"
 
-	"ferrite/bmc/internal/hostnames"
 	"ferrite/internal/openfiles"
 	"ferrite/internal/rawtcp"
+	"ferrite/internal/shared/hostnames"
 )
 
 const (

@@ -19,8 +19,8 @@ import (
 	"golang.org/x/net/http/httpproxy"
 
 	"ferrite/bmc/internal/controller"
-	"ferrite/bmc/internal/hostnames"
 	"ferrite/internal/openfiles"
+	"ferrite/internal/shared/hostnames"
 )
 
 const (

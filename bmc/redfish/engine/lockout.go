@@ -10,7 +10,7 @@ import (
 	"time"
 
 	"ferrite/bmc"
-	"ferrite/bmc/internal/lockout"
+	"ferrite/internal/shared/lockout"
 	"ferrite/node"
 )
 

@@ -10,7 +10,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"ferrite/bmc"
-	"ferrite/bmc/internal/lockout"
+	"ferrite/internal/shared/lockout"
 	"ferrite/node"
 )
 

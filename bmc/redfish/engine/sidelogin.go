@@ -10,8 +10,8 @@ import (
 	"net"
 	"time"
 
-	"ferrite/bmc/internal/lockout"
 	"ferrite/internal/openfiles"
+	"ferrite/internal/shared/lockout"
 	"ferrite/node"
 )
 

@@ -7,6 +7,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"log/slog"
 	"os"
 	"sync"
 	"time"
@@ -48,6 +49,8 @@ wrong ones, so correct a refused login before you run the check again.
 
 The report ends with the command that enrolls the machine. The exit code is 0 if a protocol has logged in and read the power state.
 
+--program tries a driver program instead, with only the calls that read, and fails if it breaks the protocol. See docs/guides/DRIVERS.md.
+
 --record saves the BMC's answers without passwords and tokens, and with other serial numbers, addresses and host names. Read the file
 before you share it. "ferrite sim --replay" serves it. See docs/guides/FIRST-SERVER.md.`,
 		Example: "  ferrite bmc check 10.1.7.1 --bmc-user admin --bmc-password-file pw\n" +
@@ -60,8 +63,9 @@ before you share it. "ferrite sim --replay" serves it. See docs/guides/FIRST-SER
 	f := c.Flags()
 	f.StringVar(&k.user, "bmc-user", "", "user of the BMC")
 	f.StringVar(&k.passwordFile, "bmc-password-file", "", "file that holds that user's password")
-	f.StringVar(&k.port, "bmc-port", "", "IPMI port of the BMC, if it is not 623")
+	f.StringVar(&k.port, "bmc-port", "", "IPMI port of the BMC, if it is not 623, or the port for --program")
 	f.StringVar(&k.driver, "driver", "", "try only redfish or only ipmi")
+	f.StringVar(&k.program, "program", "", "file of a driver program to try instead")
 	f.StringArrayVar(&k.set, "set", nil, "KEY=VALUE of a driver, like redfish_verify_ca=false; may be repeated")
 	config.DurationFlag(f, &k.timeout, "timeout", "time after which the check logs out and reports what it has")
 	f.StringVar(&k.record, "record", "", "save the BMC's answers in this file")
@@ -89,6 +93,8 @@ func (k *check) run(c *cobra.Command) error {
 	switch {
 	case c.Context().Err() != nil:
 		return errors.New("the check was interrupted")
+	case r.Enroll == "" && k.program != "":
+		return errors.New("the program has not passed: the report gives the reasons, and docs/guides/DRIVERS.md has the protocol")
 	case r.Enroll == "":
 		return errors.New("no protocol has read the power state: the report gives the reasons. If one names a key of the driver, set it with --set KEY=VALUE")
 	default:
@@ -100,10 +106,14 @@ func (k *check) options(progress io.Writer) (o bmccheck.Options, err error) {
 	if k.timeout < time.Second {
 		return o, fmt.Errorf("--timeout is %s: wanted at least 1s", k.timeout)
 	}
+	if k.program != "" && (k.driver != "" || k.record != "") {
+		return o, errors.New("--driver and --record are for Redfish and IPMI: leave them out with --program")
+	}
 	if err := k.parse(); err != nil {
 		return o, err
 	}
 	o = bmccheck.Options{Drivers: k.drivers(), DriverInfo: k.driverInfo(), Timeout: k.timeout}
+	o.Program, o.ProgramLog = k.program, slog.New(slog.NewTextHandler(progress, nil))
 	if k.record != "" {
 		o.Recorder = &recording.Recorder{}
 		err = k.checkRecord()

@@ -9,6 +9,7 @@ import (
 	"maps"
 	"net/netip"
 	"net/url"
+	"path/filepath"
 	"regexp"
 	"slices"
 	"strings"
@@ -16,14 +17,15 @@ import (
 	"ferrite/cmd/ferrite/internal/bmccheck"
 	"ferrite/cmd/ferrite/internal/cmdutil"
 	"ferrite/fleet/enroll"
+	"ferrite/internal/shared/plugin"
 	"ferrite/internal/textfile"
 	"ferrite/node"
 )
 
 // target is a BMC and its login, with the flags of "node enroll".
 type target struct {
-	address, port, driver, user, passwordFile string
-	set                                       []string
+	address, port, driver, program, user, passwordFile string
+	set                                                []string
 
 	// parse sets these.
 	host, password string
@@ -43,9 +45,20 @@ func (t *target) parse() (err error) {
 	if t.driver == bmccheck.IPMI && strings.Trim(t.address, "[]") != t.host {
 		return errors.New("with --driver ipmi, ADDRESS is the host alone: put an IPMI port into --bmc-port")
 	}
-	if t.user == "" || t.passwordFile == "" {
+
+	keys := bmccheck.Settings()
+	switch {
+	case t.passwordFile == "", t.user == "" && t.program == "":
 		return errors.New("wanted the BMC's login in --bmc-user and --bmc-password-file")
+	case t.program == "":
+	case !plugin.Installed(filepath.Dir(t.program), filepath.Base(t.program)):
+		return fmt.Errorf("--program is %.80q: wanted an executable file with the name of a hardware type, like drivers/pdu", t.program)
+	case strings.Trim(t.address, "[]") != t.host:
+		return errors.New("with --program, ADDRESS is the host alone: put a port into --bmc-port")
+	default:
+		keys = []string{"plugin_system"}
 	}
+
 	t.password, err = textfile.ReadPassword(t.passwordFile)
 	if err != nil {
 		return fmt.Errorf("--bmc-password-file: %w", err)
@@ -54,8 +67,8 @@ func (t *target) parse() (err error) {
 	for _, pair := range t.set {
 		column, value, hasValue := strings.Cut(pair, "=")
 		key := strings.TrimPrefix(enroll.TypedKey(column), "driver_info.")
-		if !hasValue || !slices.Contains(bmccheck.Settings(), key) {
-			return fmt.Errorf("--set has %.40q: wanted KEY=VALUE with one of %s", column, strings.Join(bmccheck.Settings(), ", "))
+		if !hasValue || !slices.Contains(keys, key) {
+			return fmt.Errorf("--set has %.40q: wanted KEY=VALUE with one of %s", column, strings.Join(keys, ", "))
 		}
 		t.settings[key] = value
 	}
@@ -96,6 +109,11 @@ func (t *target) driverInfo() map[string]any {
 	if t.port != "" {
 		info["ipmi_port"] = t.port
 	}
+	if t.program != "" {
+		info = map[string]any{
+			"plugin_address": t.host, "plugin_port": t.port, "plugin_username": t.user, "plugin_password": t.password,
+		}
+	}
 	for key, value := range t.settings {
 		info[key] = value
 	}
@@ -113,16 +131,19 @@ func (t *target) enrollCommand(protocols []bmccheck.Protocol) string {
 		address = t.host
 	}
 	words := []string{"ferrite", "node", "enroll", bmccheck.NodeName, "--driver", driver, "--bmc", address}
-	if driver == bmccheck.IPMI && t.port != "" {
+	if driver != bmccheck.Redfish && t.port != "" {
 		words = append(words, "--bmc-port", t.port)
 	}
-	words = append(words, "--bmc-user", t.user, "--bmc-password-file", t.passwordFile)
+	if t.user != "" {
+		words = append(words, "--bmc-user", t.user)
+	}
+	words = append(words, "--bmc-password-file", t.passwordFile)
 	for _, key := range slices.Sorted(maps.Keys(t.settings)) {
 		value := t.settings[key]
 		if key == "ipmi_hex_kg_key" {
 			value = node.Masked
 		}
-		if strings.HasPrefix(key, driver) {
+		if strings.HasPrefix(key, driver) || t.program != "" {
 			words = append(words, "--set", key+"="+value)
 		}
 	}

@@ -55,6 +55,9 @@ type Options struct {
 	// Progress is called before each feature, from several goroutines; nil = none.
 	Progress func(driver, feature string, step, steps int)
 
+	Program    string       // the path of a driver program, which is checked instead of Drivers
+	ProgramLog *slog.Logger // gets its error output
+
 	// These replace the network, so that tests can run on a fake clock.
 	Dial   func(context.Context, netip.AddrPort) (net.Conn, error)
 	Listen func() engine.Socket
@@ -75,6 +78,10 @@ type session struct {
 func Run(ctx context.Context, o Options) ([]Protocol, error) {
 	ctx, cancel := context.WithTimeoutCause(ctx, o.Timeout, fmt.Errorf("the check has used its %s: give it a longer --timeout", o.Timeout))
 	defer cancel()
+	if o.Program != "" {
+		return runProgram(ctx, o)
+	}
+
 	var sessions []*session
 	defer func() { logOut(ctx, sessions) }()
 	for _, driver := range o.Drivers {

@@ -76,7 +76,7 @@ func (d driver) parts() *bmc.Driver {
 			PowerTargets: []node.PowerState{node.PowerOn, node.PowerOff, node.Rebooting}, PowerSync: true,
 			BootDevices: bootDevices, Retry: time.Minute, Finish: callTime, Queues: true,
 		},
-		Skills: &skills, Power: d, Boot: d, Poller: d, Validate: validate, Locate: locate, Properties: skills.Reach.Keys,
+		Skills: &skills, Power: d, Boot: d, Poller: d, Validate: validate, Locate: d.locate, Properties: skills.Reach.Keys,
 	}
 }
 

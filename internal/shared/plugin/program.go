@@ -8,17 +8,18 @@ import (
 	"errors"
 	"log/slog"
 	"path/filepath"
-	"sync"
 	"sync/atomic"
 	"time"
 
 	"ferrite/bmc"
+	"ferrite/internal/shared/hostnames"
+	"ferrite/internal/shared/turns"
 )
 
 const (
 	callTime    = 30 * time.Second // a program that takes longer for one call hangs
 	restartWait = 5 * time.Second  // for how long after a failure calls wait for the next process
-	lastPause   = 30 * time.Second // between restarts; a process that has lived as long resets the pause
+	lastPause   = 30 * time.Second // between restarts; a process that has lived as long, or has worked, resets the pause
 )
 
 // A program's own words stay in the log, because they may be about another project's node (A2).
@@ -32,10 +33,12 @@ type program struct {
 	name, path           string
 	callTime, firstPause time.Duration
 	log                  *slog.Logger
-	calls                *queue
-	polls                *queue // the power sync waits here first, so a command never queues behind a whole round
+	calls                turns.Queue
+	polls                turns.Queue // the power sync waits here first, so a command never queues behind a whole round
 	parallel             atomic.Int64
-	refusals             sync.Map // holds each login that rests
+	names                *hostnames.Resolver
+	logins               logins
+	stalls               stalls
 	status               atomic.Pointer[status]
 	failures             atomic.Uint64
 }
@@ -49,10 +52,19 @@ type status struct {
 }
 
 func newProgram(dir, name string) *program {
-	return &program{
+	p := &program{
 		name: name, path: filepath.Join(dir, name), callTime: callTime, firstPause: time.Second,
-		calls: newQueue(), polls: newQueue(),
+		names: hostnames.New(context.Background(), nameConfig), logins: logins{watched: map[string]map[key]int{}},
 	}
+	p.setParallel(1)
+	return p
+}
+
+func (p *program) setParallel(calls int) {
+	calls = min(max(calls, 1), maxParallel)
+	p.parallel.Store(int64(calls))
+	p.calls.SetWidth(calls)
+	p.polls.SetWidth(calls)
 }
 
 func (p *program) setDown(err error) { p.set(&status{err: err, since: time.Now()}) }
@@ -68,11 +80,11 @@ func (p *program) set(s *status) {
 func (p *program) supervise(ctx context.Context) {
 	for inRow := 1; ctx.Err() == nil; inRow++ {
 		began := time.Now()
-		why := p.run(ctx)
+		worked, why := p.run(ctx)
 		if ctx.Err() != nil {
 			break
 		}
-		if time.Since(began) >= lastPause {
+		if worked || time.Since(began) >= lastPause {
 			inRow = 1
 		}
 
@@ -87,20 +99,20 @@ func (p *program) supervise(ctx context.Context) {
 	p.set(&status{err: errDown})
 }
 
-// run returns when one process is over.
-func (p *program) run(ctx context.Context) error {
+// run returns when one process is over, and reports whether it has worked for any device.
+func (p *program) run(ctx context.Context) (worked bool, _ error) {
 	process, err := startProcess(ctx, p.path, p.log)
 	if err != nil {
-		return err
+		return false, err
 	}
 	if hello, err := process.call(request{Call: callHello, Version: version}, p.callTime); err == nil {
 		p.log.Info("a driver program has started", "pid", process.cmd.Process.Pid)
-		p.parallel.Store(int64(hello.Parallel))
+		p.setParallel(hello.Parallel)
 		p.set(&status{process: process})
 		<-process.life.Done()
 		p.setDown(errDown)
 	}
-	return process.kill()
+	return process.worked.Load(), process.kill()
 }
 
 // current returns the process. It waits for a quick restart, so that a call which ends each process starves no others.

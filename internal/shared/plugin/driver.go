@@ -11,6 +11,7 @@ import (
 
 	"ferrite/bmc"
 	"ferrite/internal/queuetime"
+	"ferrite/internal/shared/turns"
 	"ferrite/node"
 )
 
@@ -31,6 +32,9 @@ func (d driver) find(n *node.Node) (*program, *machine, error) {
 			"Driver %s is no program in this conductor's drivers_dir: choose another interface than %s.", n.Driver, Interface)
 	}
 	m, err := machineOf(n)
+	if err == nil {
+		d[n.Driver].logins.recall(m, n.Refused)
+	}
 	return d[n.Driver], m, err
 }
 
@@ -40,11 +44,19 @@ func (d driver) ask(ctx context.Context, n *node.Node, q request, permit bmc.Per
 		return answer{}, err
 	}
 	q.machine = m
-	return p.ask(ctx, q, permit)
+	q.asker = bmc.Insists(ctx)
+	if q.asker == nil && n.Intent.Asked() {
+		q.asker = n.Intent.ID
+	}
+	return p.ask(turns.For(ctx, n), q, permit)
 }
 
 func (d driver) PowerState(ctx context.Context, n *node.Node) (node.PowerState, error) {
 	a, err := d.ask(ctx, n, request{Call: callPower}, nil)
+	mayBeMistyped := a.MaybeLogin && n.ProvisionState == node.Verifying
+	if e, described := errors.AsType[*bmc.Error](err); described && mayBeMistyped {
+		e.Later = false
+	}
 	if err != nil {
 		return node.PowerUnknown, err
 	}

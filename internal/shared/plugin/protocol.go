@@ -53,7 +53,11 @@ type request struct {
 	State      string  `json:"state,omitzero"`
 	Device     string  `json:"device,omitzero"`
 	Persistent *bool   `json:"persistent,omitzero"`
-	Deadline   float64 `json:"deadline,omitzero"` // seconds on the sharedClock
+	Deadline   float64 `json:"deadline,omitzero"`               // seconds on the sharedClock
+	Novelty    bool    `json:"key_of_a_later_version,omitzero"` // only Check sends it
+
+	asker  any  // identifies a user's request; nil = the conductor's own work
+	isPoll bool // of the power sync
 }
 
 func (q request) isCommand() bool { return q.Call == callSetPower || q.Call == callSetBoot }
@@ -64,6 +68,9 @@ type answer struct {
 	Version, Parallel      int
 	Message, State, Device string
 	Persistent             bool
+	MaybeLogin             bool `json:"maybe_login"`
+
+	breach bool // it stands in for an answer that the protocol does not allow
 }
 
 // lacks returns what is missing in an answer to a call; "" = nothing.

@@ -17,6 +17,7 @@ import (
 	"slices"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"syscall"
 	"time"
 
@@ -33,13 +34,20 @@ const (
 
 var errEnded = errors.New("it has ended")
 
+// hangError names the call for which a process was given up.
+type hangError struct {
+	error
+	machine *machine
+}
+
 // process is one run of a program.
 type process struct {
 	cmd    *exec.Cmd
-	input  io.Writer
+	input  io.WriteCloser
 	life   context.Context // its cause says why the process is given up
 	end    context.CancelCauseFunc
 	logged chan struct{} // closed at the end of the error output
+	worked atomic.Bool   // a call for a device has succeeded
 
 	mu      sync.Mutex // guards the fields below
 	lastID  uint64
@@ -48,8 +56,8 @@ type process struct {
 }
 
 type openCall struct {
-	call, secret string
-	answered     chan answer
+	call, secret, device string
+	answered             chan answer
 }
 
 func startProcess(ctx context.Context, path string, log *slog.Logger) (*process, error) {
@@ -80,14 +88,23 @@ func (p *process) kill() error {
 	case <-time.After(time.Second): // a child has left the group, and holds the pipe
 	}
 	_ = p.cmd.Wait() // ProcessState has the result
-	return fmt.Errorf("%w (%s)", context.Cause(p.life), p.cmd.ProcessState)
+
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	details := p.cmd.ProcessState.String()
+	for _, c := range p.open {
+		if c.device != "" {
+			details += fmt.Sprintf("; %s for %s was open", c.call, prose.Printable(c.device))
+		}
+	}
+	return fmt.Errorf("%w (%s)", context.Cause(p.life), details)
 }
 
 // call sends a request and waits for its answer. After an error, the process is given up.
 func (p *process) call(q request, limit time.Duration) (answer, error) {
 	c := openCall{call: q.Call, answered: make(chan answer, 1)}
 	if q.machine != nil {
-		c.secret = q.Password
+		c.secret, c.device = q.Password, q.endpoint()
 	}
 	p.mu.Lock()
 	p.lastID++
@@ -95,7 +112,9 @@ func (p *process) call(q request, limit time.Duration) (answer, error) {
 	p.open[q.ID] = c
 	p.mu.Unlock()
 
-	hang := time.AfterFunc(limit, func() { p.end(fmt.Errorf("it has not answered %q within %s", c.call, limit)) })
+	hang := time.AfterFunc(limit, func() {
+		p.end(hangError{fmt.Errorf("it has not answered %q within %s", c.call, limit), q.machine})
+	})
 	defer hang.Stop()
 	if err := json.NewEncoder(p.input).Encode(q); err != nil { // one write, so lines do not mix
 		p.end(errEnded)
@@ -105,6 +124,9 @@ func (p *process) call(q request, limit time.Duration) (answer, error) {
 	case a := <-c.answered:
 		return a, nil
 	case <-p.life.Done():
+		if len(c.answered) > 0 {
+			return <-c.answered, nil
+		}
 		return answer{}, context.Cause(p.life)
 	}
 }
@@ -123,26 +145,33 @@ func (p *process) readAnswers(output io.Reader) error {
 	return errEnded
 }
 
-// deliver hands a line to its call, or returns what was wanted instead.
+// deliver hands a line to its call, or returns what was wanted instead. A bad answer about a device fails only its call.
 func (p *process) deliver(line []byte) (wanted string) {
 	var a answer
-	if json.Unmarshal(line, &a) != nil {
-		return "a JSON object with the types that docs/guides/DRIVERS.md names"
+	if json.Unmarshal(line, &a) != nil { // after a value of a wrong type, it still reads the id
+		wanted = "a JSON object with the types that docs/guides/DRIVERS.md names"
 	}
-	if a.Message != "" {
+	p.mu.Lock()
+	c, isOpen := p.open[a.ID]
+	p.mu.Unlock()
+	if !isOpen {
+		return cmp.Or(wanted, `the "id" of an open call`)
+	}
+
+	switch wanted = cmp.Or(wanted, a.lacks(c.call)); {
+	case wanted != "" && c.call == callHello:
+		return wanted
+	case wanted != "":
+		a = answer{ID: a.ID, Error: failed, breach: true}
+		a.Message = fmt.Sprintf("the driver's program has answered `%s`: wanted %s", p.clean(string(line)), wanted)
+	case a.Error != "":
 		a.Message = p.clean(a.Message)
+	case c.call != callHello:
+		p.worked.Store(true)
 	}
 
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	c, isOpen := p.open[a.ID]
-	if !isOpen {
-		return `the "id" of an open call`
-	}
-	if lacking := a.lacks(c.call); lacking != "" {
-		return lacking
-	}
-
 	delete(p.open, a.ID)
 	p.secrets = slices.DeleteFunc(p.secrets, func(s string) bool { return s == c.secret })
 	p.secrets = append(p.secrets[max(0, len(p.secrets)-keptSecrets):], c.secret)

@@ -6,7 +6,7 @@
 // # Usage
 //
 // [Describe] returns the driver. Its keys of driver_info are the same for all programs, so a conductor without a
-// program can still place its nodes and seal their passwords.
+// program can still place its nodes and seal their passwords. [Check] tries a program without a conductor.
 //
 // # Concurrency
 //
@@ -14,5 +14,6 @@
 //
 // # Failure
 //
-// A program that ends, hangs or breaks the protocol is restarted. The readings that this costs count against no node.
+// A program that ends, hangs or prints no answer is restarted. That counts against a device only if it happens again
+// while the program works for others (stalls.go).
 package plugin

@@ -6,11 +6,9 @@ package plugin
 import (
 	"context"
 	"encoding/json"
-	"fmt"
 	"strings"
 	"sync/atomic"
 	"testing"
-	"testing/synctest"
 	"time"
 
 	"github.com/stretchr/testify/assert"
@@ -38,7 +36,7 @@ func TestAProgramPassesTheSuite(t *testing.T) {
 
 func TestABrokenProgramIsRestartedAndBlamesNoNode(t *testing.T) { // S24
 	for fault, logged := range map[string]string{
-		"dies": "last words", "rubbish": "trying", "endless": "more than 16384 bytes", "stranger": "open call", "vague": "maybe",
+		"dies": "last words", "rubbish": "trying", "endless": "more than 16384 bytes", "stranger": "open call",
 	} {
 		t.Run(fault, func(t *testing.T) {
 			r := newRig(t)
@@ -77,7 +75,7 @@ func TestARefusedLoginRestsAndShowsNoSecret(t *testing.T) {
 
 	r.put("error", "")
 	assert.True(t, r.poll(t, "2").Unasked, "the neighbour has the same login")
-	_, err := r.PowerState(t.Context(), outlet("1"))
+	_, err := r.PowerState(bmc.Insist(t.Context()), outlet("1"))
 	require.NoError(t, err)
 	assert.Nil(t, r.poll(t, "2"))
 }
@@ -113,44 +111,14 @@ func TestACommandTakesItsPermitAfterTheWait(t *testing.T) { // S24
 	r := newRig(t)
 	go r.PowerState(t.Context(), outlet("pauses"))
 	resume := r.halt(t)
-	permit, result, calls := new(revocable), make(chan error), r.driver["pdu"].calls
+	permit, result, calls := new(revocable), make(chan error), &r.driver["pdu"].calls
 	go func() { result <- r.SetPower(t.Context(), outlet("1"), bmc.On, permit) }()
-	testwait.Until(t, "the command waits", func() bool {
-		calls.mu.Lock()
-		defer calls.mu.Unlock()
-		return calls.devices["127.0.0.1"].users == 2
-	})
+	testwait.Until(t, "the command waits", func() bool { return calls.Waiting() == 1 })
 
 	permit.revoked.Store(true)
 	resume()
 	require.ErrorIs(t, <-result, bmc.ErrPermit)
 	assert.Empty(t, r.get("commands"))
-}
-
-func TestTheQueueAdmitsOneCallForEachDevice(t *testing.T) {
-	for _, c := range []struct{ devices, parallel, want int64 }{{2, 7, 2}, {100, 7, 7}, {100, 0, 1}, {100, 1000, 64}} {
-		synctest.Test(t, func(t *testing.T) {
-			var parallel, inside atomic.Int64
-			parallel.Store(c.parallel)
-			q := newQueue()
-			ctx, cancel := context.WithCancel(t.Context())
-			for i := range int64(100) {
-				go func() {
-					if leave, err := q.enter(ctx, fmt.Sprint(i%c.devices), &parallel); err == nil {
-						inside.Add(1)
-						<-ctx.Done()
-						leave()
-					}
-				}()
-			}
-			synctest.Wait()
-			assert.Equal(t, c.want, inside.Load())
-
-			cancel()
-			synctest.Wait()
-			assert.Empty(t, q.devices)
-		})
-	}
 }
 
 func TestAnOutletMayBeANumber(t *testing.T) { // S15

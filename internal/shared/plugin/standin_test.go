@@ -4,6 +4,7 @@
 package plugin
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"fmt"
@@ -37,9 +38,11 @@ func TestMain(m *testing.M) {
 		if input.Decode(&q) != nil {
 			return
 		}
-		a := folder(dir).serve(q)
-		a["id"] = q["id"]
-		json.NewEncoder(os.Stdout).Encode(a)
+		go func() {
+			a := folder(dir).serve(q)
+			a["id"] = q["id"]
+			json.NewEncoder(os.Stdout).Encode(a)
+		}()
 	}
 }
 
@@ -55,15 +58,20 @@ func (f folder) put(key string, value any) {
 	os.WriteFile(filepath.Join(string(f), key), fmt.Append(nil, value), 0o600)
 }
 
-// serve answers a call. The name of the machine chooses a fault.
+// serve answers a call. The name of the machine, or a file for it, chooses a fault.
 func (f folder) serve(q map[string]any) map[string]any {
 	if q["call"] == "hello" {
-		return map[string]any{"version": json.Number(f.get("version"))}
+		return map[string]any{"version": json.Number(f.get("version")), "parallel": json.Number(f.get("parallel"))}
 	}
 	if failure := f.get("error"); failure != "" {
-		return map[string]any{"error": failure, "message": fmt.Sprint("not with ", q["password"], os.Environ(), os.Args)}
+		f.put("errors", f.get("errors")+"x")
+		return map[string]any{"error": failure, "maybe_login": true, "message": fmt.Sprint("not with ", q["password"], os.Environ(), os.Args)}
 	}
-	switch q["system"] {
+	switch system := q["system"].(string); cmp.Or(f.get("outlet "+system), system) {
+	case "slow":
+		time.Sleep(5 * time.Millisecond)
+	case "mistyped":
+		return map[string]any{"state": 1}
 	case "dies":
 		fmt.Fprintln(os.Stderr, "last words:", q["password"])
 		os.Exit(3)
