@@ -67,7 +67,7 @@ func TestNoValueAddsAnOptionOfAFenceAgent(t *testing.T) {
 		}
 	}
 
-	adapter := exec.Command(fenceAdapter, plugAgent(t, "cat >>"+seen), "ssh=1")
+	adapter := exec.Command(fenceAdapter, plugAgent(t, `echo "$options" >>`+seen), "ssh=1")
 	adapter.Stdin = strings.NewReader(calls)
 	answers, err := adapter.Output()
 	require.NoError(t, err)
@@ -98,7 +98,12 @@ func TestAFenceAgentEndsAtTheDeadlineWhileItsAdapterIsPaused(t *testing.T) { // 
 
 // plugAgent returns an agent that has the option "plug", and runs a command.
 func plugAgent(t *testing.T, command string) string {
-	return wrapper(t, `[ "$2" = metadata ] && exec echo '<parameter name="plug"/>'`+"\n"+command)
+	return wrapper(t, onMetadata(`echo '<parameter name="plug"/>'`)+command)
+}
+
+// onMetadata begins an agent's script. It leaves the input in $options.
+func onMetadata(command string) string {
+	return `options=$(cat); [ "$options" = action=metadata ] && exec ` + command + "\n"
 }
 
 func askAdapter(t *testing.T, values map[string]any, arguments ...string) string {
@@ -118,27 +123,30 @@ func TestAFenceAgentGetsOnlyASystemThatItSelectsBy(t *testing.T) {
 		{"redfish", "systems_uri=/S/{system}", "Sled0", "systems_uri=/S/Sled0"},
 		{"netio", "plug=1", "2", "for all nodes"},
 		{"netio", "power_wait=0", "2,3", "plug=2,3"},
+		{"powerman", "power_wait=0", "n7", "plug=n7"},
+		{"vmware", "power_wait=0", "vm7", "plug=vm7"},
+		{"ipmilan", "port_as_ip=1", "bmc7", "plug=bmc7"},
+		{"without_metadata", "power_wait=0", "7", "plug=7"},
 	} {
-		echoes := wrapper(t, `[ "$2" = metadata ] && exec /usr/sbin/fence_`+c.agent+` "$@"; cat; exit 1`)
+		echoes := wrapper(t, onMetadata("/usr/sbin/fence_"+c.agent+" -o metadata")+`echo "$options"; exit 1`)
 		assert.Contains(t, askAdapter(t, map[string]any{"system": c.system}, echoes, c.option), c.want)
 	}
 }
 
-func TestAFenceAgentsLoginCountsAsRefusedOnlyIfTheDeviceTalks(t *testing.T) {
+// A PDU with one session greets and hangs up while an admin is logged in. A pause would leave a rebooted machine off.
+func TestABusyDeviceIsNoRefusedLogin(t *testing.T) {
 	t.Parallel()
-	agent := plugAgent(t, "echo Unable to connect/login to fencing device; exit 1")
-	for greeting, want := range map[string]string{"100 HELLO": `"login"`, "": `"failed"`} {
-		device, err := net.Listen("tcp", "127.0.0.1:0")
-		require.NoError(t, err)
-		defer device.Close()
-		go func() {
-			if conn, err := device.Accept(); err == nil {
-				fmt.Fprint(conn, greeting)
-				conn.Close()
-			}
-		}()
+	device, err := net.Listen("tcp", "127.0.0.1:0")
+	require.NoError(t, err)
+	defer device.Close()
+	go func() {
+		for conn, err := device.Accept(); err == nil; conn, err = device.Accept() {
+			fmt.Fprintln(conn, "Another user is logged in")
+			conn.Close()
+		}
+	}()
 
-		_, port, _ := net.SplitHostPort(device.Addr().String())
-		assert.Contains(t, askAdapter(t, map[string]any{"port": port, "state": "status"}, agent), want)
-	}
+	_, port, _ := net.SplitHostPort(device.Addr().String())
+	answer := askAdapter(t, map[string]any{"port": port, "state": "status"}, "/usr/sbin/fence_netio")
+	assert.Contains(t, answer, `"failed"`)
 }

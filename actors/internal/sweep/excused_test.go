@@ -69,6 +69,19 @@ func TestACertificateIsNotBlamedOnTheNetwork(t *testing.T) {
 	}
 }
 
+func TestANodeShowsTheRefusalThatPausesItsReadings(t *testing.T) {
+	b := sweepOnTable(t, 1, nil)
+	m := b.bmcs[0]
+	m.dead = true
+	m.e.poll(false)
+	m.e.PowerPolled(node.PowerUnknown, &bmc.Error{Auth: true, Unasked: true, Refused: &node.Refusal{Times: 1}})
+	assert.Equal(t, health.RefusesLogin, b.s.Pulses(nil)[0].Contact)
+
+	m.dead = false
+	m.e.poll(false)
+	assert.Equal(t, health.Answers, b.s.Pulses(nil)[0].Contact)
+}
+
 func TestABrokenConsoleHastensTheEvidence(t *testing.T) { // S21
 	b := sweepOnTable(t, 1, nil)
 	n := *b.nodes[0]

@@ -35,6 +35,8 @@ func (s *Sweep) Pulses(all []health.Pulse) []health.Pulse {
 		switch heard := p.Signs != 0 || e.lastAnswer() != 0; {
 		case e.silent():
 			p.Contact = cmp.Or(e.failure(), health.Silent)
+		case e.synced() && e.failure() == health.RefusesLogin: // a neighbour's refusal pauses this node's readings too
+			p.Contact = health.RefusesLogin
 		case e.synced() && heard:
 			p.Contact = health.Answers
 		}

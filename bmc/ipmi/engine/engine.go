@@ -34,7 +34,7 @@ type Engine struct {
 	seed  maphash.Seed
 	names *hostnames.Resolver
 	stop  context.CancelFunc // ends the lookups
-	turns turns.Queue        // for the changes of blades
+	turns [64]turns.Queue    // for the changes of blades, by chassis; a queue scans its whole line
 
 	starts startAccount
 	share  atomic.Int32 // see Share

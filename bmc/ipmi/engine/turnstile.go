@@ -5,6 +5,7 @@ package engine
 
 import (
 	"context"
+	"hash/maphash"
 	"net/netip"
 	"time"
 
@@ -19,7 +20,8 @@ func (e *Engine) AwaitTurn(ctx context.Context, k BMC) error {
 	if err != nil {
 		return ctx.Err() // the command reports the other one
 	}
-	turn, err := e.turns.Enter(ctx, k.Addr.String())
+	queue := &e.turns[maphash.Comparable(e.seed, k.Addr)%uint64(len(e.turns))]
+	turn, err := queue.Enter(ctx, k.Addr.String())
 	if err != nil {
 		return ctx.Err()
 	}

@@ -53,6 +53,9 @@ func (c *Check) Greet(ctx context.Context) (detail string, err error) {
 		return "", err
 	}
 	a, err := c.call(ctx, request{Call: callHello, Version: version})
+	if _, isSilent := errors.AsType[hangError](err); isSilent {
+		return "", fmt.Errorf("%w: let it flush its output after each line", err)
+	}
 	return fmt.Sprintf("version %d, parallel %d", a.Version, max(a.Parallel, 1)), err
 }
 

@@ -110,6 +110,26 @@ func TestADeviceRestsAfterTwoStallsAndIsBlamedOnlyIfOthersWork(t *testing.T) { /
 	}
 }
 
+func TestACommandReachesADeviceWhoseReadingsStillRest(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		p, command := newProgram("", "pdu"), request{Call: callSetPower, machine: &machine{Address: "bad"}}
+		for range 5 {
+			time.Sleep(callTime)
+			p.judge(command, answer{}, hangError{errEnded, command.machine}, callTime)
+			p.stalls.clear(&machine{Address: "sound"}, true)
+		}
+		_, failure := p.stalls.admit(command)
+		require.NotNil(t, failure, "the other devices catch up first")
+
+		time.Sleep(callTime / 2)
+		_, failure = p.stalls.admit(request{machine: command.machine, isPoll: true})
+		assert.NotNil(t, failure)
+		wait, failure := p.stalls.admit(command)
+		assert.Nil(t, failure)
+		assert.Zero(t, wait)
+	})
+}
+
 func TestTheLoginsOfADeviceShareItsBudget(t *testing.T) {
 	r := newRig(t)
 	r.put("error", badLogin)

@@ -70,7 +70,7 @@ func startProcess(ctx context.Context, path string, log *slog.Logger) (*process,
 		return nil, err
 	}
 	if err := cmd.Start(); err != nil {
-		return nil, fmt.Errorf("check the file and its #! line: %w", err)
+		return nil, fmt.Errorf("check the file and its #! line, also for CRLF and a byte order mark: %w", err)
 	}
 
 	p := &process{cmd: cmd, input: input, logged: make(chan struct{}), open: map[uint64]openCall{}}

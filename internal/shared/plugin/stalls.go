@@ -20,7 +20,7 @@ const (
 
 // stalls keeps a bad device from using up the program that all devices share. A stall is a call that ends the process,
 // or fails slowly. After one, the device's calls wait, so that the others catch up. After a second, they fail unasked
-// during a rest that doubles each time. If the device answers for its other machines, only the one machine rests.
+// during a rest. If the device answers for its other machines, only the one machine rests.
 type stalls struct {
 	mu         sync.Mutex   // guards below
 	of         table[stall] // by device, and by machine
@@ -36,10 +36,18 @@ type stall struct {
 	firstRest, lastRest time.Duration
 
 	times     int
-	until     time.Time
+	at        time.Time
 	machine   key
 	successes uint64 // of the program until then
 	blamed    bool   // the program has said so, or has worked for others between two stalls
+}
+
+// restEnd doubles the rest only for the power sync. An operation must reach the device within its minute of retries.
+func (s stall) restEnd(q request) time.Time {
+	if q.isPoll {
+		return s.at.Add(bmc.Backoff(s.firstRest, s.lastRest, s.times))
+	}
+	return s.at.Add(s.firstRest)
 }
 
 // Both keys include the login, so that a node without it cannot make another project's device rest (A6).
@@ -53,13 +61,14 @@ func (all *stalls) admit(q request) (time.Duration, *bmc.Error) {
 	device, own := all.of[q.deviceKey()], all.of[q.machineKey()]
 
 	for _, s := range []stall{device, own} {
-		switch left := time.Until(s.until); {
+		until := s.restEnd(q)
+		switch left := time.Until(until); {
 		case left <= 0:
 		case s.times == 1:
 			return left, nil
 		case s.blamed || q.isPoll:
 			e := s.cause
-			e.Err = fmt.Errorf("%w. It is tried again after %s", e.Err, clockTime(s.until))
+			e.Err = fmt.Errorf("%w. It is tried again after %s", e.Err, clockTime(until))
 			e.Unasked = !s.blamed
 			return 0, &e
 		}
@@ -115,7 +124,7 @@ func (all *stalls) extend(k key, s stall) (blamed bool) {
 	s.blamed = !s.fatal || othersWork || last.blamed
 	s.times = last.times + 1
 	s.successes = all.successes
-	s.until = time.Now().Add(bmc.Backoff(s.firstRest, s.lastRest, s.times))
+	s.at = time.Now()
 	all.of.put(k, s)
 	return s.blamed
 }
