@@ -81,6 +81,45 @@ func outdatedPlan(t *testing.T, d *demo) {
 	f.destroy()
 }
 
+// tainted has a file that can destroy its instance, but not replace it.
+func tainted(t *testing.T, d *demo) {
+	f := newFolder(t, d.urls[0], web)
+	f.apply()
+	f.run(0, "taint", "ferrite_instance.web")
+	before := d.machine(t, "r01n02", "")
+
+	f.write(with("user_data = null", `user_data_wo = "#cloud-config\na: [\n"`, "user_data_wo_version = 1"))
+	assert.Contains(t, f.run(1, "plan"), "Error: invalid_request")
+	f.write(with(`image = "tinny"`))
+	assert.Contains(t, f.run(1, "apply", "-auto-approve"), "Error: unknown_image")
+	assert.Equal(t, before, d.machine(t, "r01n02", ""))
+	f.destroy()
+}
+
+func refusedRelease(t *testing.T, d *demo) {
+	f := newFolder(t, d.urls[0], web)
+	f.apply()
+
+	d.ferrite(t, "node", "set", "r01n02", "protected=true")
+	f.write(with(`name = "next"`, `hostname = "next"`))
+	assert.Contains(t, f.run(1, "apply", "-auto-approve"), "Error: protected")
+	assert.Equal(t, "web", d.allocations(t)[0].Name)
+
+	d.ferrite(t, "node", "set", "r01n02", "protected=false")
+	f.destroy()
+}
+
+// unaskedMachines names a disk of the last machine of a rack, which no check reaches.
+func unaskedMachines(t *testing.T, d *demo) {
+	rack := d.nodes(t, "r01*")
+	disk := fmt.Sprintf(`root_disk = "SIM%06d"`, bmcOf(t, rack[len(rack)-1].Name))
+	f := newFolder(t, d.urls[0], with(`selector = "r01*"`, disk))
+	assert.Contains(t, f.changes(), "cannot confirm that web can be installed")
+
+	f.write(with(`selector = "r01*"`, disk, `user_data = "#cloud-config\na: [\n"`))
+	assert.Contains(t, f.run(1, "plan"), "Error: invalid_request")
+}
+
 func importFromIronic(t *testing.T, d *demo) {
 	d.ferrite(t, "node", "set", "r01n02", "instance_info.image_source="+d.image.URL, "instance_info.image_checksum="+d.image.Checksum)
 	d.ferrite(t, "node", "provision", "deploy", "r01n02", "--wait")

@@ -40,6 +40,25 @@ func inPlace(t *testing.T, d *demo) {
 	f.destroy()
 }
 
+// leftovers has a file that would be complete only with the card that a colleague's rebuild has chosen.
+func leftovers(t *testing.T, d *demo) {
+	f := newFolder(t, d.urls[0], web)
+	f.apply()
+
+	const mac = "52:54:00:aa:bb:01"
+	var port struct{ UUID string }
+	card := map[string]string{"node_uuid": d.nodes(t, "r01n02")[0].UUID, "address": mac}
+	require.NoError(t, d.api.Do(t.Context(), "POST", "/v1/ports", card, &port))
+	d.ferrite(t, "node", "rebuild", "r01n02", "--hostname", "other", "--vlan", "9", "--mac", mac, "--yes", "--wait")
+
+	f.write(with("rebuild = true"))
+	assert.Contains(t, f.run(1, "plan"), "Error: invalid_request")
+
+	f.write("")
+	f.apply()
+	require.NoError(t, d.api.Do(t.Context(), "DELETE", "/v1/ports/"+port.UUID, nil, nil))
+}
+
 // interruptedRebuild must end with one rebuild, because a second would cost what the new system has written.
 func interruptedRebuild(t *testing.T, d *demo) {
 	f := newFolder(t, d.urls[0], web)

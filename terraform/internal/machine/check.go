@@ -56,12 +56,18 @@ func (a *API) Check(ctx context.Context, next Successor, old *Instance) error {
 		if err != nil {
 			return err
 		}
+
 		for _, uuid := range nodes {
 			err := a.checkOn(ctx, uuid, next.Deployment, old)
 			if !isRefusal(err) {
 				return err
 			}
 			refusal = cmp.Or(refusal, err)
+		}
+
+		mayTryOthers := len(nodes) == sampleSize && !replaces // no machine is erased on that chance
+		if mayTryOthers && a.checkOn(ctx, nodes[0], forAnyHardware(next.Deployment), old) == nil {
+			return InconclusiveError{fmt.Errorf("it fits none of the %d machines that were asked: %w", sampleSize, refusal)}
 		}
 	}
 
@@ -72,8 +78,17 @@ func (a *API) Check(ctx context.Context, next Successor, old *Instance) error {
 	return verdict(refusal)
 }
 
+// forAnyHardware leaves out the arguments that depend on a machine's disks and network cards.
+func forAnyHardware(d client.Deployment) client.Deployment {
+	d.RootDisk = ""
+	if d.MAC != "" || d.Bond != "" {
+		d.IP, d.Gateway, d.DNS = "", "", ""
+		d.MAC, d.Bond, d.BondMode, d.VLAN = "", "", "", 0
+	}
+	return d
+}
+
 // PrepareReplacement repeats a plan's check just before an erasure: the plan may be old, or a reader may have made it.
-// An allocation has no dry run, so the instance that is about to end tries out the new name.
 func (a *API) PrepareReplacement(ctx context.Context, next Successor, id string) error {
 	old, err := a.Find(ctx, id)
 	if err != nil || old.Node.UUID == "" {
@@ -86,13 +101,21 @@ func (a *API) PrepareReplacement(ctx context.Context, next Successor, id string)
 	}
 	hasNewName := next.Name != "" && next.Name != old.Name && !a.Journal.HasLeft(next.Name)
 	if err == nil && hasNewName {
-		err = a.Rename(ctx, old, next.Name)
+		err = a.tryName(ctx, old, next.Name)
 	}
 
 	if err != nil {
 		return fmt.Errorf("node %s was left alone, because its replacement would fail: %w", old.NodeName(), err)
 	}
 	return nil
+}
+
+// tryName stands in for the dry run that allocations lack. The instance gets its name back, because its release may fail.
+func (a *API) tryName(ctx context.Context, i *Instance, name string) error {
+	if err := a.Rename(ctx, i, name); err != nil || i.Name == "" {
+		return err
+	}
+	return a.Rename(ctx, i, i.Name)
 }
 
 func (a *API) checkName(ctx context.Context, name string, old *Instance) error {

@@ -11,7 +11,6 @@ import (
 	"github.com/google/uuid"
 
 	"ferrite/client"
-	"ferrite/internal/errcode"
 	"ferrite/node"
 )
 
@@ -87,16 +86,10 @@ func (a *API) rehearseRebuild(ctx context.Context, i *Instance, r Reinstallation
 
 func (a *API) sendRebuild(ctx context.Context, c *client.Client, i *Instance, r Reinstallation) error {
 	r.RootDisk = "" // the node has recorded it
-	send := func(fresh bool) (*client.Deployed, error) {
-		r.Fresh = fresh
-		once := c.IdempotencyKey(uuid.NewString())
-		return ask(ctx, a, func() (*client.Deployed, error) { return once.Rebuild(ctx, i.Node.UUID, r.Deployment) })
-	}
+	r.Fresh = true
 
-	answer, err := send(true)
-	if client.CodeOf(err) == errcode.InvalidRequest && !r.Drops { // 0.7.0 does not know "fresh"
-		answer, err = send(false)
-	}
+	once := c.IdempotencyKey(uuid.NewString())
+	answer, err := ask(ctx, a, func() (*client.Deployed, error) { return once.Rebuild(ctx, i.Node.UUID, r.Deployment) })
 	if err == nil {
 		i.Answer = *answer
 	}

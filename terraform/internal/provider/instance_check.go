@@ -42,8 +42,8 @@ func (k instances) knownDeployment(a arguments) (d client.Deployment, ok bool) {
 	return d, !anyUnknown(needed...)
 }
 
-// checkCreation fails the plan of an instance that no machine would accept. old has no node unless one is released for it.
-func (k instances) checkCreation(ctx context.Context, next *instanceModel, old *machine.Instance, r *resource.ModifyPlanResponse) {
+// checkCreation returns an error if no machine would accept an instance. old has no node unless one is released for it.
+func (k instances) checkCreation(ctx context.Context, next *instanceModel, old *machine.Instance, r *resource.ModifyPlanResponse) error {
 	d, checkable := k.knownDeployment(next.arguments)
 	values := append(slices.Collect(maps.Values(next.installed())), next.WriteOnly, next.Selector)
 	incomplete := !checkable || anyUnknown(values...)
@@ -52,19 +52,20 @@ func (k instances) checkCreation(ctx context.Context, next *instanceModel, old *
 			"They become known only in the apply. Apply their sources first with -target, or set rebuild = true.")
 	}
 	if !checkable {
-		return
+		return nil
 	}
 
 	successor := machine.Successor{Name: next.Name.ValueString(), Selector: next.Selector.ValueString(), Deployment: d}
 	if next.Selector.IsUnknown() {
 		successor.Selector = "*"
 	}
-	reportCheck(k.site.api.Check(ctx, successor, old), next, &r.Diagnostics)
+	err := k.site.api.Check(ctx, successor, old)
 
 	if !next.AllowUnchecked.ValueBool() {
 		successor.Deployment.UserData = next.UserData.ValueString() // a plan's file must not have write-only data
 		writeNote(ctx, r.Private, successorNote, successor)
 	}
+	return err
 }
 
 // checkRebuild checks what is known. The rest is checked by the rebuild itself, before it stops the system.

@@ -81,17 +81,27 @@ func (k instances) ModifyPlan(ctx context.Context, q resource.ModifyPlanRequest,
 // planCreation also gets each replacement. For a tainted instance, this is the only call. For any other it is the
 // second, of which Terraform shows only the errors.
 func (k instances) planCreation(ctx context.Context, next *instanceModel, r *resource.ModifyPlanResponse) {
-	old, err := k.site.api.Find(ctx, cmp.Or(readNote[string](ctx, r.Private, predecessorNote), next.Name.ValueString()))
+	predecessor := readNote[string](ctx, r.Private, predecessorNote)
+	old, err := k.site.api.Find(ctx, cmp.Or(predecessor, next.Name.ValueString()))
 	if failed(&r.Diagnostics, err) {
 		return
 	}
 
 	r.Diagnostics.AddWarning("The root disk of a free machine will be overwritten",
 		"If this instance replaces a tainted one, the disks of that machine will be erased first.")
-	if _, inState := k.site.refreshed.Load(old.ID); inState && old.Node.UUID != "" {
+	_, inState := k.site.refreshed.Load(old.ID)
+	if inState && old.Node.UUID != "" {
 		warnOfErasedNode(old.NodeName(), &r.Diagnostics)
 	}
-	k.checkCreation(ctx, next, old, r)
+
+	err = k.checkCreation(ctx, next, old, r)
+	tainted := inState && predecessor == ""
+	checkedAgain := next.WriteOnly.IsNull() // by Delete, which gets no write-only data
+
+	if err != nil && tainted && checkedAgain { // an error would stop a destroy too
+		err = machine.InconclusiveError{Cause: err}
+	}
+	reportCheck(err, next, &r.Diagnostics)
 }
 
 func (k instances) planChange(ctx context.Context, old, next *instanceModel, r *resource.ModifyPlanResponse) {
@@ -120,9 +130,9 @@ func (k instances) planReplacement(ctx context.Context, old, next *instanceModel
 
 	// planCreation has the last word, because only it gets the arguments that ignore_changes hides.
 	warnOfErasure(old, &r.Diagnostics)
-	trial := resource.ModifyPlanResponse{Private: r.Private}
-	k.checkCreation(ctx, next, i, &trial)
-	r.Diagnostics.Append(trial.Diagnostics.Warnings()...)
+	var trial diag.Diagnostics
+	reportCheck(k.checkCreation(ctx, next, i, r), next, &trial)
+	r.Diagnostics.Append(trial.Warnings()...)
 }
 
 func (k instances) planRebuild(ctx context.Context, old, next *instanceModel, diags *diag.Diagnostics) {
