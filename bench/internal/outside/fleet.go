@@ -10,6 +10,7 @@ import (
 	"fmt"
 	"net/http"
 	"slices"
+	"strings"
 	"time"
 
 	"golang.org/x/sync/errgroup"
@@ -150,6 +151,7 @@ func (f *fleet) switchOn(ctx context.Context) (time.Duration, error) {
 }
 
 // confirm waits until each record shows a step's outcome, and fails at the first that shows an error instead.
+// It ignores nodes that others have added meanwhile.
 func (f *fleet) confirm(ctx context.Context, outcome string, shows func(*client.Node) bool) error {
 	ctx, cancel := context.WithTimeout(ctx, stepLimit)
 	defer cancel()
@@ -161,7 +163,7 @@ func (f *fleet) confirm(ctx context.Context, outcome string, shows func(*client.
 			return fmt.Errorf("waiting until all nodes are %s: %w", outcome, err)
 		}
 
-		behind := slices.DeleteFunc(nodes, shows)
+		behind := slices.DeleteFunc(nodes, func(n *client.Node) bool { return !strings.HasPrefix(n.Name, namePrefix) || shows(n) })
 		if len(behind) == 0 {
 			return nil
 		}

@@ -92,6 +92,17 @@ func TestAnInterruptedTurnDeletesItsNodes(t *testing.T) {
 	require.Empty(t, nodes)
 }
 
+func TestATurnDoesNotWaitForANodeThatSomebodyAdds(t *testing.T) {
+	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
+		fmt.Fprint(w, `{"nodes": [{"name": "theirs", "last_error": "no answer"}]}`)
+	}))
+	defer server.Close()
+	f := fleet{api: client.New(server.URL)}
+	defer f.api.Close()
+
+	require.NoError(t, f.confirm(t.Context(), "on", func(*client.Node) bool { return false }))
+}
+
 // shell returns a service that has run a script, and still lives.
 func shell(t *testing.T, script string) *Service {
 	t.Helper()
