@@ -6,6 +6,7 @@ package bench
 import (
 	"context"
 	"errors"
+	"io/fs"
 	"os"
 	"path/filepath"
 	"slices"
@@ -107,9 +108,9 @@ func (f *ironicFlags) removePart() error {
 		return nil
 	}
 
-	files, err := filepath.Glob(strings.TrimSuffix(f.part, ".md") + "*")
+	files, err := fs.Glob(os.DirFS(f.out), strings.TrimSuffix(filepath.Base(f.part), ".md")+"*")
 	for _, file := range files {
-		err = errors.Join(err, os.Remove(file))
+		err = errors.Join(err, os.Remove(filepath.Join(f.out, file)))
 	}
 	return err
 }
