@@ -70,7 +70,7 @@ func keptFiles(dir, bench string, bmcs int, set string) ([]string, error) {
 	if err != nil {
 		return nil, fmt.Errorf("folder of kept results: %w", err)
 	}
-	tail, pattern := "", "[a-z]+(-[0-9]+)?"
+	tail, pattern := "", "([a-z]+|[a-z-]+-[0-9]+)"
 	if bench != "" {
 		tail, pattern = "-"+bench, regexp.QuoteMeta(bench)
 		switch {

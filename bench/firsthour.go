@@ -7,8 +7,10 @@ import (
 	"context"
 	"fmt"
 	"os"
+	"os/exec"
 	"path/filepath"
 	"slices"
+	"strings"
 	"time"
 
 	"ferrite/bench/internal/firsthour"
@@ -41,6 +43,10 @@ type firstHour struct {
 
 // FirstHour enrolls, verifies and switches on a fleet with the product's own commands, and waits until the conductor is at rest.
 func FirstHour(ctx context.Context, cfg FirstHourConfig) (*Report, error) {
+	if err := cfg.check(ctx); err != nil {
+		return nil, err
+	}
+
 	h := firstHour{cfg, newReport("first-hour", cfg.Machines, cfg.Rounds)}
 	type release struct{ name, binary string }
 	order := []release{{us, cfg.Self}}
@@ -71,6 +77,27 @@ func FirstHour(ctx context.Context, cfg FirstHourConfig) (*Report, error) {
 		"their cost is included. peak_mb is anonymous memory. Bare commits are computed: the step's number of commits times the CPU of an entry "+
 		"of their mean size, which %d writers commit to a log without a conductor.", cfg.Calm, 100*firsthour.RestShare, bareWriters))
 	return r, nil
+}
+
+// check refuses a run that would fail only after minutes.
+func (c FirstHourConfig) check(ctx context.Context) error {
+	need := float64(c.Machines) * (growthNode + growthBMC)
+	if has := thisHost().memory; has > 0 && need > has {
+		return fmt.Errorf("%d machines need about %.1f GB of memory, and this host has %.1f GB: lower --bmcs", c.Machines, need/1e9, has/1e9)
+	}
+	if c.Beside == "" {
+		return nil
+	}
+
+	ctx, cancel := context.WithTimeout(ctx, 30*time.Second)
+	defer cancel()
+	cmd := exec.CommandContext(ctx, c.Beside, "version")
+	cmd.WaitDelay = time.Second
+	answer, _ := cmd.Output() // a failure shows as a wrong answer
+	if !strings.HasPrefix(string(answer), "ferrite ") {
+		return fmt.Errorf("%s is not a binary of Ferrite that runs here: try \"%[1]s version\", and give --beside another release", c.Beside)
+	}
+	return nil
 }
 
 // turn takes one release through all steps.
