@@ -81,12 +81,12 @@ func TestEmptyMemoryTableIsAppliedAgain(t *testing.T) {
 // R3: a state that is restored from a snapshot records its applied index only when it is complete.
 func TestEmptyMemoryTableOfRestoredState(t *testing.T) {
 	slow.Costly(t)
-	const records = 9000 // of 700 bytes: more than one memory table
+	const records = 18_000 // small enough to stay out of the value log: more than one memory table
 	from := memory.New(memory.Options{})
 	for done := 0; done < records; {
 		tx := persistence.Tx{If: []persistence.Cond{{Key: persistence.Key{Kind: persistence.KindSetting, ID: "none"}}}}
 		for range 600 {
-			tx.Put = append(tx.Put, persistence.Put{Key: persistence.Key{Kind: persistence.KindSetting, ID: fmt.Sprintf("%06d", done)}, Value: bytes.Repeat([]byte("x"), 700)})
+			tx.Put = append(tx.Put, persistence.Put{Key: persistence.Key{Kind: persistence.KindSetting, ID: fmt.Sprintf("%06d", done)}, Value: bytes.Repeat([]byte("x"), 180)})
 			done++
 		}
 		storetest.Commit(t, from, tx)
