@@ -104,10 +104,10 @@ func reboots(t *testing.T, device Device) {
 	d := device.Start()
 	send := func(n *node.Node, act bmc.Action) {
 		_, err := d.Power.PowerState(t.Context(), n)
-		assert.NoError(t, err)
-		if d.AwaitTurn != nil {
-			assert.NoError(t, d.AwaitTurn(t.Context(), n))
+		if err == nil && d.AwaitTurn != nil {
+			err = d.AwaitTurn(t.Context(), n)
 		}
+		assert.NoError(t, err)
 		assert.NoError(t, d.Power.SetPower(t.Context(), n, act, Permit{}))
 	}
 

@@ -58,7 +58,8 @@ func (p *program) ask(ctx context.Context, q request, permit bmc.Permit) (answer
 	}
 
 	var a answer
-	judged := make(chan error, 1)
+	var verdict error
+	judged := make(chan struct{})
 	go func() { // the call keeps its turn if the caller gives up
 		defer leave()
 		began := time.Now()
@@ -69,12 +70,13 @@ func (p *program) ask(ctx context.Context, q request, permit bmc.Permit) (answer
 			turn.StepAside()
 			time.Sleep(time.Until(end))
 		}
-		judged <- p.describe(q, failure)
+		verdict = p.describe(q, failure)
+		close(judged)
 	}()
 
 	select {
-	case err := <-judged:
-		return a, err
+	case <-judged:
+		return a, verdict
 	case <-ctx.Done():
 	}
 	select {
