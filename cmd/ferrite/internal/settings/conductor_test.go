@@ -78,6 +78,8 @@ func other(o config.Option) string {
 		"console_log_max": "1GB", "ui_place": "extra.a,extra.b,extra.c", "console_access": "reader:read",
 		"grub_config_path": "EFI/centos/grub.cfg", "agent.tls_minimum_version": "1.3", "agent.tls_ciphers": "ECDHE",
 
+		"redfish.ssh_shells_file": "testdata/shells.yaml",
+
 		"redfish.verify_ca": ".", "redfish.tls_minimum_version": "1.3", "redfish.tls_ciphers": "ECDHE",
 		"advertise_address": "127.0.0.1", "join": "127.0.0.2:7946", "clean_step_priority_override": "deploy.erase_devices:0",
 		"automated_cleaning_runbook_by_resource_class": "gpu:CUSTOM_A",

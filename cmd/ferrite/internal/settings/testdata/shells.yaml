@@ -1,0 +1,3 @@
+- vendor: acme
+  prompt: acme>
+  command: console
