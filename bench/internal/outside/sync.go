@@ -39,13 +39,16 @@ type Cost struct {
 func (t Turn) Sync(ctx context.Context, s *Service) (SyncFigures, error) {
 	var out SyncFigures
 	err := t.withFleet(ctx, s, func(f *fleet) (err error) {
-		if out.Enroll, err = f.enroll(ctx); err != nil {
+		out.Enroll, err = f.enroll(ctx)
+		if err != nil {
 			return err
 		}
-		if out.Verify, err = f.provision(ctx, "manage", node.Verifying, node.Manageable); err != nil {
+		out.Verify, err = f.provision(ctx, "manage", node.Verifying, node.Manageable)
+		if err != nil {
 			return err
 		}
-		if out.SwitchOn, err = f.switchOn(ctx); err != nil {
+		out.SwitchOn, err = f.switchOn(ctx)
+		if err != nil {
 			return err
 		}
 		return f.watch(ctx, &out)
@@ -59,7 +62,8 @@ func (f *fleet) watch(ctx context.Context, out *SyncFigures) error {
 	group, ctx := errgroup.WithContext(ctx)
 
 	group.Go(func() (err error) {
-		if out.Early, err = f.cost(ctx, early); err != nil {
+		out.Early, err = f.cost(ctx, early)
+		if err != nil {
 			return err
 		}
 		out.Last, err = f.cost(ctx, f.Interval)

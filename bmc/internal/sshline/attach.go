@@ -32,7 +32,8 @@ func (l *Line) Attach(ctx context.Context, way Way, p bmc.Permit, sink bmc.LineS
 	var shell Shell
 	if len(way.Shells) > 0 {
 		var err error
-		if shell, err = l.enter(ctx, p, force); err != nil {
+		shell, err = l.enter(ctx, p, force)
+		if err != nil {
 			return err
 		}
 	}
