@@ -91,7 +91,8 @@ func (f *fleet) loseConductor(ctx context.Context, wait time.Duration, out *Take
 
 	for out.Restored < out.Lost && time.Since(death) < wait && ctxtime.Sleep(ctx, pollPause) {
 		var count int
-		if count, err = f.service.restores(ctx); err == nil { // it may fail during an election
+		count, err = f.service.restores(ctx)
+		if err == nil { // it may fail during an election
 			out.Restored = count - earlier
 		}
 	}

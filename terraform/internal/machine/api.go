@@ -125,7 +125,8 @@ func (a *API) someNodes(ctx context.Context, selector string, limit int) (uuids 
 			if err != nil {
 				return err
 			}
-			if uuids = append(uuids, n.UUID); len(uuids) == limit {
+			uuids = append(uuids, n.UUID)
+			if len(uuids) == limit {
 				break
 			}
 		}
