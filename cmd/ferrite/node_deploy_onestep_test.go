@@ -10,7 +10,6 @@ import (
 	"crypto/sha256"
 	"fmt"
 	"log/slog"
-	"net"
 	"net/http"
 	"os"
 	"strings"
@@ -23,6 +22,7 @@ import (
 
 	"ferrite/client"
 	"ferrite/conductor"
+	"ferrite/internal/launch"
 	"ferrite/internal/slow"
 	"ferrite/sim"
 	"ferrite/sim/agents"
@@ -40,12 +40,11 @@ func succeeds(t *testing.T, line string) string {
 // inspectedRack has the available machines n1 to n3 with simulated agents, and the images "a" and "b".
 func inspectedRack(t *testing.T, changes ...func(*conductor.Config)) *client.Client {
 	files := images(t, map[string]string{"/a.raw": aDisk, "/b.raw": aDisk + "b"})
-	free, err := net.Listen("tcp", "127.0.0.1:0")
+	bootAddress, err := launch.Address("127.0.0.1")
 	require.NoError(t, err)
-	require.NoError(t, free.Close())
 	cfg := conductor.Defaults()
 	cfg.DataDir, cfg.APIListen, cfg.NATSListen, cfg.Logger, cfg.ServeOn = t.TempDir(), "127.0.0.1:0", "", slog.New(slog.DiscardHandler), 0
-	cfg.Boot.Listen, cfg.Direct.Kernel, cfg.Direct.Ramdisk, cfg.Direct.DownloadSource = free.Addr().String(), files+"/a.raw", files+"/a.raw", "local"
+	cfg.Boot.Listen, cfg.Direct.Kernel, cfg.Direct.Ramdisk, cfg.Direct.DownloadSource = bootAddress, files+"/a.raw", files+"/a.raw", "local"
 	cfg.IPMI.MinCommandInterval = 10 * time.Millisecond
 	for _, change := range changes {
 		change(&cfg)
