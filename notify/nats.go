@@ -111,13 +111,17 @@ func shown(list string) string {
 	return strings.Join(parts, ",")
 }
 
-// redacted keeps passwords out of the error.
+// redacted keeps passwords and tokens out of the error.
 func redacted(text string, u *url.URL) string {
 	if u == nil || u.User == nil {
 		if i := strings.LastIndexByte(text, '@'); i >= 0 {
 			return "..." + text[i:]
 		}
 		return text
+	}
+
+	if _, hasPassword := u.User.Password(); !hasPassword {
+		u.User = url.User("xxxxx") // NATS takes a user without a password as a token
 	}
 	return u.Redacted()
 }

@@ -582,3 +582,10 @@ func TestOsloOverNATS(t *testing.T) {
 		t.Errorf("%+v, %v, %v", e, err, c.got[0].Header)
 	}
 }
+
+func TestShownAddressesHaveNoSecrets(t *testing.T) {
+	const want = "nats://xxxxx@a:1,nats://ann:xxxxx@b:2"
+	if got := shown("nats://token@a:1,nats://ann:secret@b:2"); got != want {
+		t.Errorf("got %q, wanted %q", got, want)
+	}
+}

@@ -13,6 +13,7 @@ import (
 	"net/url"
 	"os"
 	"regexp"
+	"slices"
 	"strings"
 	"sync"
 	"time"
@@ -49,7 +50,7 @@ func BindAPI(c *cobra.Command, a *API) {
 	c.Long += EnvironmentHelp
 }
 
-// WithoutPassword hides the password of a URL.
+// WithoutPassword hides the password of a URL, or the token in the URL of a NATS server.
 func WithoutPassword(v string) string {
 	if !strings.Contains(v, "@") {
 		return v
@@ -57,10 +58,21 @@ func WithoutPassword(v string) string {
 	parts := strings.Split(nextAddress.ReplaceAllString(v, ",$1"), ",")
 	for i, p := range parts {
 		if u, err := url.Parse(p); err == nil && u.User != nil {
-			parts[i] = u.Redacted()
+			parts[i] = redacted(u)
 		}
 	}
 	return strings.Join(parts, ",")
+}
+
+// natsSchemes are those in which a user without a password is a token.
+var natsSchemes = []string{"nats", "tls", "ws", "wss"}
+
+func redacted(u *url.URL) string {
+	_, hasPassword := u.User.Password()
+	if !hasPassword && slices.Contains(natsSchemes, u.Scheme) {
+		u.User = url.User("xxxxx")
+	}
+	return u.Redacted()
 }
 
 // HeaderStale allows a stale read in a request, and marks a stale response (docs/reference/CLUSTERING.md).

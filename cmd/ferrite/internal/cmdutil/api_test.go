@@ -60,6 +60,8 @@ func TestPasswordsInURLsAreHidden(t *testing.T) {
 	for in, want := range map[string]string{
 		"nats://ann:secret@a:1,nats://bob:hidden@b:2": "nats://ann:xxxxx@a:1,nats://bob:xxxxx@b:2",
 		"nats://a:1": "nats://a:1", "": "", "user@host": "user@host",
+		"nats://token@a:1,tls://token@b:2": "nats://xxxxx@a:1,tls://xxxxx@b:2",
+		"https://ann@a":                    "https://ann@a",
 	} {
 		if got := WithoutPassword(in); got != want {
 			t.Errorf("%q became %q, wanted %q", in, got, want)
