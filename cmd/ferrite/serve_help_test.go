@@ -4,6 +4,7 @@
 package main
 
 import (
+	"fmt"
 	"strings"
 	"testing"
 
@@ -14,9 +15,24 @@ import (
 	"ferrite/cmd/ferrite/internal/serve"
 )
 
-func TestServeHelpListsEachFlagOnceUnderItsSubject(t *testing.T) {
+func TestServeHelpShowsTheSettingsOfAFirstCluster(t *testing.T) {
+	settings := func(help string) int { return strings.Count(help, "\n  --") }
+	short := succeeds(t, "serve --help")
+	full := succeeds(t, "serve --help --help-all")
+
+	assert.Equal(t, 27, settings(short))
+	assert.Contains(t, short, "\nCluster:\n  --cluster-key-file ")
+	assert.NotContains(t, short, "\nIPMI:", "a subject without settings")
+	assert.Contains(t, short, fmt.Sprintf(`"ferrite serve --help-all" also lists the other %d.`, settings(full)-settings(short)))
+	assert.NotContains(t, full, "also lists the other")
+
+	assert.NotContains(t, short, "--scrub-rate-mb")
+	assert.Contains(t, succeeds(t, "__complete serve --scrub"), "--scrub-rate-mb")
+}
+
+func TestServeHelpAllListsEachFlagOnceUnderItsSubject(t *testing.T) {
 	c := serve.New(&cmdutil.Env{})
-	help := c.UsageString()
+	help := succeeds(t, "serve --help-all --config no-such-file")
 	c.Flags().VisitAll(func(f *pflag.Flag) {
 		want := 1
 		if f.Hidden {

@@ -28,7 +28,7 @@ import (
 func New(env *cmdutil.Env) *cobra.Command {
 	c := &cobra.Command{
 		Use: "serve", Short: "Run a conductor", Args: cmdutil.NoArgs,
-		Long: `Run a conductor until SIGTERM or SIGINT.
+		Long: `Run a conductor until SIGTERM or SIGINT. "ferrite cluster init" writes the settings of a new cluster.
 
 Every setting is a flag, an environment variable (FERRITE_ and the flag's name in capitals with underscores) and a key
 of the files that --config names, YAML or Ironic's own INI; flags override the environment, and both the files. Ironic's
@@ -47,9 +47,15 @@ Certificates and the htpasswd file are reread whenever they change.`,
 			"  ferrite serve --api-listen 0.0.0.0:6385 --auth-strategy http_basic --htpasswd-file /etc/ferrite/htpasswd\n" +
 			"  ferrite serve --data-dir /var/lib/ferrite --join https://10.0.0.1:6385 --token TOKEN\n" +
 			"  FERRITE_NOTIFICATION_LEVEL=info ferrite serve --nats-url nats://nats.example:4222",
-		RunE: func(c *cobra.Command, _ []string) error { return serve(c, env) },
+		RunE: func(c *cobra.Command, _ []string) error {
+			if wantsAllHelp(c) {
+				return c.Help()
+			}
+			return serve(c, env)
+		},
 	}
 	settings.Bind(c)
+	c.Flags().Bool(helpAllFlag, false, "help with every setting")
 	c.SetUsageFunc(usage)
 	return c
 }

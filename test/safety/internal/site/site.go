@@ -142,6 +142,9 @@ func (s *Site) Command(args ...string) (string, error) {
 func (s *Site) flags(m *member) []string {
 	if s.help[m.binary] == "" {
 		help, err := exec.Command(m.binary, "serve", "--help").Output()
+		if strings.Contains(string(help), "--help-all") { // before 0.8.0, --help listed every setting
+			help, err = exec.Command(m.binary, "serve", "--help-all").Output()
+		}
 		require.NoError(s.t, err, "running %s", m.binary)
 		s.help[m.binary] = string(help)
 	}
