@@ -53,7 +53,7 @@ func TestPackageHasNoDeadLinks(t *testing.T) {
 		return err
 	})
 	require.NoError(t, err)
-	for _, target := range []string{"CHANGELOG.md", "quirks.txt", "development/DECISIONS.md", "results/README.md"} {
+	for _, target := range []string{"CHANGELOG.md", "CHANGELOG-OLD.md", "quirks.txt", "development/DECISIONS.md", "results/README.md"} {
 		assert.True(t, linked[target], "the link to %s was dropped", target)
 	}
 }
