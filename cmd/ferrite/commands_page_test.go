@@ -34,7 +34,7 @@ For the details of "ferrite bench", "ferrite sim" and "ferrite completion", see 
 
 ## Shared flags
 
-Many commands take these flags, and list only their names. Where a flag has another meaning or default, the command explains it.
+Many commands take these flags, and list only their names. A command adds in parentheses what differs, or explains the flag anew.
 The flags of a group, such as "ferrite node", also apply to its subcommands.
 `
 
@@ -78,7 +78,7 @@ func TestCommandsPage(t *testing.T) {
 	assert.NotContains(t, page.String(), "ferrite bench worker", "a hidden command")
 	assert.NotContains(t, page.String(), "--scrub-rate-mb", "a setting")
 	assert.Equal(t, 1, strings.Count(page.String(), shared.Lookup("ca-file").Usage), "a shared flag")
-	assert.Contains(t, page.String(), "how many nodes at once (default 16)", "a shared flag with another default")
+	assert.Contains(t, page.String(), "--fanout (default 16)", "a shared flag with another default")
 }
 
 // sharedFlags returns the flags that many commands describe alike. Of several with one name, it takes the most frequent.
@@ -180,7 +180,8 @@ func writeHelp(page *strings.Builder, help string) {
 
 func helpText(c *cobra.Command, shared *pflag.FlagSet) string {
 	parts := []string{cmp.Or(c.Long, c.Short)}
-	if !isGroup(c) {
+	takesArguments := c.Use != c.Name()
+	if takesArguments && !isGroup(c) {
 		parts = append(parts, "Usage:\n  "+c.UseLine())
 	}
 	if c.HasExample() {
@@ -190,9 +191,8 @@ func helpText(c *cobra.Command, shared *pflag.FlagSet) string {
 	own := pflag.NewFlagSet("", pflag.ContinueOnError)
 	var sharedNames []string
 	for _, f := range listedFlags(c) {
-		common := shared.Lookup(f.Name)
-		if common != nil && flagLine(common) == flagLine(f) {
-			sharedNames = append(sharedNames, "--"+f.Name)
+		if name, ok := sharedName(f, shared.Lookup(f.Name)); ok {
+			sharedNames = append(sharedNames, name)
 		} else {
 			own.AddFlag(f)
 		}
@@ -205,6 +205,25 @@ func helpText(c *cobra.Command, shared *pflag.FlagSet) string {
 		parts = append(parts, "Shared flags: "+strings.Join(sharedNames, ", "))
 	}
 	return strings.Join(parts, "\n\n")
+}
+
+// sharedName names a flag that means the same as the shared one, with what it adds to that. common may be nil.
+func sharedName(f, common *pflag.Flag) (name string, ok bool) {
+	if common == nil {
+		return "", false
+	}
+
+	addition, extends := strings.CutPrefix(f.Usage, common.Usage+"; ")
+	switch {
+	case flagLine(f) == flagLine(common):
+		return "--" + f.Name, true
+	case f.Usage == common.Usage && f.DefValue != common.DefValue:
+		return fmt.Sprintf("--%s (default %s)", f.Name, f.DefValue), true
+	case extends && f.DefValue == common.DefValue:
+		return fmt.Sprintf("--%s (%s)", f.Name, addition), true
+	default:
+		return "", false
+	}
 }
 
 // isTestTool reports whether a command serves only tests and measurements. The page leaves its long help to the program.

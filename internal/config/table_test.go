@@ -8,6 +8,7 @@ import (
 	"maps"
 	"os"
 	"path/filepath"
+	"regexp"
 	"slices"
 	"strings"
 	"testing"
@@ -192,10 +193,12 @@ func page() string {
 	b.WriteString(intro)
 	b.WriteString("\n## With effect\n\nThe SIGHUP column shows when a reloaded value takes effect\n([RUNNING.md](RUNNING.md#what-may-change-without-a-restart)); if it is empty, the setting needs a restart.\n\n| key | kind | default | limits | SIGHUP | meaning |\n|---|---|---|---|---|---|\n")
 	for _, o := range Options {
-		if o.Note == "" && !isInEveryAccount(o) {
+		if o.Note == "" && !isInEveryAccount(o) && !interfaceKey.MatchString(o.Key) {
 			settingRow(&b, o.Key, o)
 		}
 	}
+
+	writeInterfaces(&b)
 
 	b.WriteString("\n### Accounts for OpenStack's services\n\nEach of the sections `" + strings.Join(accountSections, "`, `") + "` also has these keys, as in `nova.username`.\n\n")
 	b.WriteString("| key | kind | default | limits | SIGHUP | meaning |\n|---|---|---|---|---|---|\n")
@@ -217,6 +220,33 @@ func page() string {
 		row(&b, strings.Join(withoutEffect[why], ", "), why)
 	}
 	return b.String()
+}
+
+// interfaceKey matches the two settings that each kind of interface has.
+var interfaceKey = regexp.MustCompile(`^(?:enabled_(\w+)_interfaces|default_\w+_interface)$`)
+
+const interfacesHead = `
+### Interfaces
+
+Each kind of interface has two settings, which need a restart. The first lists the interfaces to serve; others are not used, even by existing nodes.
+The second is the interface of a node that names none, by default the hardware type's.
+
+| interfaces to serve | default | interface of a node |
+|---|---|---|
+`
+
+// writeInterfaces explains the settings of all kinds of interface at once.
+func writeInterfaces(b *strings.Builder) {
+	b.WriteString(interfacesHead)
+	for _, o := range Options {
+		m := interfaceKey.FindStringSubmatch(o.Key)
+		if m == nil || m[1] == "" {
+			continue
+		}
+
+		_, enabled, _ := strings.Cut(o.Help, "(default: ")
+		row(b, code(o.Key), strings.TrimSuffix(enabled, ")"), code("default_"+m[1]+"_interface"))
+	}
 }
 
 // accountSections each hold an account at Keystone.

@@ -44,6 +44,9 @@ A new host name is resolved only before the first command, so that request is ac
 
 The column "it stops" says where a command comes from. A *flow* is an operation that runs as a list of steps, such as a deployment or a cleaning.
 A *clean-up* is what Ferrite does after a flow has failed.
+
+To *interrupt the machine* is to switch it off, reboot it, or take it down during a flow.
+To *provision it* is to deploy, clean, service, rescue, undeploy or rebuild it, or to make its node available.
 `
 
 var relationWords = []struct {
@@ -133,9 +136,15 @@ func origins(from Origin) string {
 	return strings.Join(words, ", ")
 }
 
+// groupWords names the acts that are usually stopped together. pageHead explains the names.
+var groupWords = strings.NewReplacer(
+	"switch the machine off; reboot it; take it down during a flow", "interrupt the machine",
+	"deploy, clean, service or rescue; make the node available; undeploy or rebuild", "provision it",
+)
+
 func stopped(acts Acts) string {
 	if acts.Has(Undeclared) {
 		return "do anything but delete or release the node"
 	}
-	return acts.String()
+	return groupWords.Replace(acts.String())
 }
