@@ -5,6 +5,7 @@ package conductor
 
 import (
 	"fmt"
+	"strings"
 	"testing"
 	"time"
 
@@ -119,5 +120,29 @@ func TestBothNodesShowASharedDiskUntilItIsGivenUp(t *testing.T) { // D4
 		r.afterFailedCleaning(free)
 		r.moveChanges(0, "provide", "available", []string{"LUN0x61", "OS"})
 		require.NotContains(t, r.problemsSoon(), "another")
+	})
+}
+
+func TestAfterDoubtAnErasedDiskReplacesAPulledRootDisk(t *testing.T) { // D3, L6
+	slow.Costly(t)
+	onFakeClock(t, func(t *testing.T) {
+		var cfg Config
+		r := newFlowRig(t, 1, func(c *Config) {
+			c.Policy.AutomatedClean = true
+			cfg = *c
+		})
+		name := r.withImage(r.inspected(0, []agents.Drive{localDrive("sda", "DATA", 800), localDrive("sdb", "OS", 480)}))
+
+		cfg.APIListen = strings.TrimPrefix(r.c.apiURL, "http://")
+		cfg.Boot.Listen = strings.TrimPrefix(r.c.bootURL, "http://")
+		stop(t, r.c)
+		r.c = startAfterADay(t, cfg)
+		r.want(200, "GET", "x/doubt", "", `"open":true`)
+		time.Sleep(3 * cfg.SyncInterval)
+		r.want(200, "DELETE", "x/doubt", "")
+
+		r.farm.DetachLastDrive(0)
+		written := r.changes(0, func() { r.move(name, "active", "", "active") })
+		require.Equal(t, []string{"DATA"}, written)
 	})
 }

@@ -219,59 +219,6 @@ func (n *Node) LostMachine() bool {
 	return known.Other != nil || known.Readdressed || n.SyncFails > 0
 }
 
-// commonFrom is the number of machines from which a value that all of them show is taken for a factory's default. One machine counts
-// twice if it is reached by two protocols.
-const commonFrom = 3
-
-// Distinctive returns an identity of n without the values that many machines have. holders are other nodes that have any of its values.
-// Another project's BMCs can say anything, so they do not count (A6).
-func (d Drivers) Distinctive(n *Node, i Identity, holders []*Node) Identity {
-	all := append([]*Node{n}, holders...)
-	common := func(value Identity) bool {
-		recorded := map[string]bool{}
-		answering := map[string]bool{} // stopped nodes count too, or a value could never become common
-		for _, h := range all {
-			if h.Machine == nil || !n.Trusts(h) {
-				continue
-			}
-			if h.Machine.Shares(value) {
-				recorded[d.MachineOf(h)] = true
-			}
-			if h.finds(value) && h.Machine.Source == d.SourceOf(n) && !h.findsOneOf(all) {
-				answering[d.MachineOf(h)] = true
-			}
-		}
-		return max(len(recorded), len(answering)) >= commonFrom
-	}
-	if common(Identity{GUID: i.GUID}) {
-		i.GUID = GUID{}
-	}
-	if common(Identity{Serial: i.Serial}) {
-		i.Serial = ""
-	}
-	return i
-}
-
-// finds reports whether the machine that answers at the node's address has a value, as far as the record knows.
-func (n *Node) finds(value Identity) bool {
-	if other := n.OtherMachine(); other != nil {
-		return other.Shares(value)
-	}
-	return n.Machine.Shares(value) && !n.LostMachine() && !n.Maintenance
-}
-
-// findsOneOf reports whether the machine of one of some nodes has answered in place of the node's own. That shows no further machine,
-// because one whose address keeps changing is found by several nodes in turn.
-func (n *Node) findsOneOf(nodes []*Node) bool {
-	other := n.OtherMachine()
-	if other == nil || n.Machine.IsEmpty() {
-		return false
-	}
-	return slices.ContainsFunc(nodes, func(h *Node) bool {
-		return h.Machine != nil && h.Machine.IsSame(other.Identity)
-	})
-}
-
 // OtherWays returns those of some holders that reach n's machine at the same host by another protocol (I6).
 func (d Drivers) OtherWays(n *Node, holders []*Node) []*Node {
 	if n.Machine == nil || len(holders) == 0 {

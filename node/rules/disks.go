@@ -115,7 +115,7 @@ func (s *step) allowForStep(i *node.Intent) {
 	}
 }
 
-// keepDisks runs in every commit. It notes when a system gets the disks, or may have had them (L6).
+// keepDisks runs in every commit. It notes when a system gets the disks.
 func (s *step) keepDisks() {
 	n, old := s.n, s.old
 	begins := n.ProvisionState != old.ProvisionState && n.ProvisionState == node.Active
@@ -131,8 +131,7 @@ func (s *step) keepDisks() {
 		n.Machine.HadTenant = true
 	}
 
-	doubted := n.Unread || old.Unread || n.Suspect
-	if begins || doubted || n.AwaitsAdoption() {
+	if begins || n.AwaitsAdoption() {
 		s.changeDisks((*stake.Disks).Exposed)
 	}
 }

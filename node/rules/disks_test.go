@@ -19,20 +19,20 @@ func withDisk(state node.State, content node.DiskContent) *step {
 	return &step{old: n, n: n.Clone()}
 }
 
-func TestADiskIsErasedOnlyUntilASystemMayHaveRun(t *testing.T) { // D2, L6
-	for name, change := range map[string]func(*node.Node){
-		"a restore":    func(n *node.Node) { n.Unread = true },
-		"a suspicion":  func(n *node.Node) { n.Suspect = true },
-		"any instance": func(n *node.Node) { n.ProvisionState = node.Active },
-	} {
+func TestADiskIsErasedUntilASystemRuns(t *testing.T) { // D2
+	after := func(change func(*node.Node)) node.DiskContent {
 		s := withDisk(node.Available, node.DiskErased)
 		s.keepDisks()
 		require.Same(t, s.old.Machine, s.n.Machine)
 
 		change(s.n)
 		s.keepDisks()
-		require.Equal(t, node.DiskUsed, s.n.KnownDisks().Unpack().Disks[0].Content, name)
+		return s.n.KnownDisks().Unpack().Disks[0].Content
 	}
+
+	require.Equal(t, node.DiskUsed, after(func(n *node.Node) { n.ProvisionState = node.Active }))
+	require.Equal(t, node.DiskErased, after(func(n *node.Node) { n.Unread = true }))
+	require.Equal(t, node.DiskErased, after(func(n *node.Node) { n.Suspect = true }))
 }
 
 func TestStepsThatMayHaveChangedTheDisks(t *testing.T) { // D3

@@ -98,6 +98,10 @@ func TestWhoseMachineABMCHas(t *testing.T) { // I5
 	bladeMate := other(formerly(board(0, "A"), node.BoardUnproven))
 	oneGUID := nodes(nodeAt("2", board(1, "B"), isActive), nodeAt("3", board(1, "C")))
 	relabelledTwin := nodes(nodeAt("1", board(1, "X"), formerly(a, ""), withDisk("NEW")))
+	offWithPort := node.Signs{Power: node.PowerOff, Cards: []string{ownPort}}
+	hadOwnValues := func(standing node.Standing, traits ...trait) []*node.Node {
+		return append(other(append(traits, formerly(a, standing))...), nodeAt("3", board(3, "C"), formerly(a, standing)))
+	}
 
 	for name, c := range map[string]struct {
 		n       *node.Node
@@ -164,12 +168,10 @@ func TestWhoseMachineABMCHas(t *testing.T) { // I5
 		"a board is replaced unannounced":    {own(), spare, off, nil, Repair},
 		"it runs, and has the node's port":   {own(), spare, withPort, nil, Repair},
 		"it runs, in a tenant's maintenance": {own(isActive, announced), spare, on, nil, Repair},
-		"the board of a retired node":        {own(), b, off, other(isRetired), Repair},
-		"the board of a free, dead node":     {own(), b, off, other(deadBMC), Repair},
 		"a refurbished board":                {own(), spare, off, other(isActive, formerly(spare, node.BoardUnproven)), Repair},
 		"it runs, with this node's port":     {own(), spare, withPort, other(isActive, formerly(spare, node.BoardUnproven)), Repair},
 		"first asked just before the boot":   {own(startingAgent, refusedAgent), spare, off, nil, Repair},
-		"a free node that only stays off":    {own(), b, off, other(deadBMC, foundOff), Taken},
+		"a free node that only stays off":    {own(announced), b, off, other(deadBMC, foundOff), Taken},
 		"a second node has its new serial":   {own(withDisk("OLD")), board(1, "X"), on, relabelledTwin, Own},
 		"a second node has it already":       {own(), spare, on, nodes(nodeAt("1", spare, formerly(a, ""))), Repair},
 		"a VM with a new system id":          {nodeAt("1", board(1, ""), movedFrom("1")), board(9, ""), off, nil, Repair},
@@ -184,6 +186,17 @@ func TestWhoseMachineABMCHas(t *testing.T) { // I5
 		"the same without maintenance":          {own(), spare, on, gaveSpareUp, Taken},
 		"the second machine of a new blade":     {nodeAt("1", board(0, "A")), board(0, "B"), off, bladeMate, Repair},
 		"the first one's GUID at its address":   {own(), b, off, bladeMate, Taken},
+
+		"the board of a retired node":      {own(announced), b, off, other(isRetired), Repair},
+		"the board of a free, dead node":   {own(announced), b, off, other(deadBMC), Repair},
+		"a donor's board with the port":    {own(), b, offWithPort, other(isRetired), Repair},
+		"a retired neighbour":              {own(), b, off, other(isRetired), Taken},
+		"a free neighbour after an outage": {own(isActive, deadBMC), b, off, other(deadBMC), Taken},
+
+		"the last of three leaves a default": {own(), spare, on, hadOwnValues(""), Own},
+		"another node finds that last one":   {nodeAt("4", spare), a, on, append(hadOwnValues(""), own()), Taken},
+		"its board has been in two nodes":    {own(), spare, on, hadOwnValues(node.BoardProven), Unknown},
+		"or in one, by two protocols":        {own(), spare, on, hadOwnValues("", byRedfish), Unknown},
 
 		"a running stranger":               {own(), spare, on, nil, Unknown},
 		"its power is not known":           {own(), spare, node.Signs{}, nil, Unknown},

@@ -81,7 +81,8 @@ func (b *bmcSighting) resemblesOwn() bool {
 
 // belongsTo reports whether the machine is that of another node, which would lose something.
 func (b *bmcSighting) belongsTo(h *node.Node) bool {
-	mayBeSpare := gaveUp(h) && b.Power != node.PowerOn
+	fittedHere := b.known.Repaired || b.ShowsPort() // otherwise only its address may have moved
+	mayBeSpare := gaveUp(h) && b.Power != node.PowerOn && fittedHere
 	switch {
 	case mayBeSpare && !b.was.Shares(b.is): // with an equal value, it would pass without a proof
 		return false
