@@ -186,6 +186,9 @@ func TestAReinstallationWithoutARecord(t *testing.T) { // D3
 			h.noLogs = true
 			h.has(full("OS", 480)).adopted().writes("OS")
 		},
+		"a model hint matches one adopted disk": func(h *testHost, _, data *testDisk) {
+			h.has(data, full("OS", 480, "model=Boot")).adopted().hints(`{"model": "Boot"}`).writes("OS")
+		},
 		"an adopted system is mirrored": func(h *testHost, _, data *testDisk) {
 			h.has(system("OS", 480), system("COPY", 480), data).adopted().writes("OS")
 		},
@@ -250,6 +253,12 @@ func TestAFirstImageTakesAnyErasedDisk(t *testing.T) { // D3
 		"it is replaced by a used one, and nothing cleans": func(h *testHost, os, _ *testDisk) {
 			second := blank("SECOND", 960)
 			h.has(os, second).inspected().has(full("SPARE", 480), second).writes("SPARE")
+		},
+		"it is erased, and an entry matches no disk": func(h *testHost, _, _ *testDisk) {
+			h.erases("OS", "DATA").skips(`{"model": "IDSDM"}`).writes("OS")
+		},
+		"a new machine comes with an old system": func(h *testHost, _, _ *testDisk) {
+			h.has(full("OS", 480), system("OLD", 960)).writes("OS")
 		},
 		"a stick has left": func(h *testHost, os, data *testDisk) {
 			h.has(full("STICK", 16, "tran=usb"), os, data).inspected().has(os, data).writes("OS")

@@ -43,6 +43,7 @@ func nodeAt(host string, known node.Identity, traits ...trait) *node.Node {
 func isActive(n *node.Node)  { n.ProvisionState = node.Active }
 func isRetired(n *node.Node) { n.Retired = true }
 func isNew(n *node.Node)     { n.Machine, n.ProvisionState = nil, node.Verifying }
+func enrolled(n *node.Node)  { n.ProvisionState = node.Enroll }
 func deadBMC(n *node.Node)   { n.Maintenance, n.Fault, n.SyncFails = true, node.FaultPower, 4 }
 func foundOff(n *node.Node)  { n.PowerState = node.PowerOff }
 func restless(n *node.Node)  { n.Machine.Restless = true }
@@ -164,6 +165,7 @@ func TestWhoseMachineABMCHas(t *testing.T) { // I5
 		"a new driver, at a stranger":   {newDriver("7"), spare, on, nil, Unknown},
 		"a new driver, at another node": {newDriver("7"), b, off, other(), Taken},
 
+		"a corrected address before manage":  {own(enrolled, movedFrom("7")), spare, on, nil, Repair},
 		"a dead board is replaced":           {own(isActive, deadBMC), spare, off, nil, Repair},
 		"a board is replaced unannounced":    {own(), spare, off, nil, Repair},
 		"it runs, and has the node's port":   {own(), spare, withPort, nil, Repair},
