@@ -56,11 +56,11 @@ var diskRows = []rowStories{
 func TestEachRowOfTheDecisionTablesHasAStory(t *testing.T) { // I5, D3
 	const machines, disks = "node/internal/stake/machine_test.go", "node/flowplan/bind_test.go"
 	checkRows(t, "| Row | What answers |", machines, machineRows)
-	checkRows(t, "| Sign |", machines, signRows)
+	checkRows(t, "one of these signs is enough:**\n", machines, signRows)
 	checkRows(t, "| Row | Situation |", disks, diskRows)
 }
 
-// checkRows compares the table that begins with a header with its list of rows, and looks for their stories in a file.
+// checkRows compares the table or list below a header with the wanted rows, and looks for their stories in a file.
 func checkRows(t *testing.T, header, file string, want []rowStories) {
 	t.Helper()
 	page, err := fs.ReadFile(checkout, "docs/guides/REPAIRS.md")
@@ -69,9 +69,9 @@ func checkRows(t *testing.T, header, file string, want []rowStories) {
 	require.NoError(t, err)
 
 	_, rest, found := strings.Cut(string(page), header)
-	require.True(t, found, "REPAIRS.md has no table that begins with %q", header)
+	require.True(t, found, "REPAIRS.md lacks the header %q", header)
 	table, _, _ := strings.Cut(rest, "\n\n")
-	rows := strings.Split(table, "\n| ")[1:]
+	rows := regexp.MustCompile(`\n[|-] `).Split(table, -1)[1:]
 	require.Len(t, rows, len(want), "give each row a story in %s, and list it here", file)
 
 	for i, row := range want {
