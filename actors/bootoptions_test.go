@@ -13,6 +13,7 @@ import (
 
 	"ferrite/bmc"
 	"ferrite/node"
+	"ferrite/node/rules"
 	"ferrite/sim/simcloud"
 )
 
@@ -186,5 +187,76 @@ func TestOptionsAreRenewedAfterAnUpgradeAndAfterDoubt(t *testing.T) {
 		r.doubts.doubt.Store(false)
 		time.Sleep(2 * time.Minute)
 		require.Equal(r.t, serverB, r.named())
+	})
+}
+
+// goBackTo replaces the node with an earlier record, under the conductor of serverA.
+func (r *bay) goBackTo(earlier *node.Node) {
+	r.bootURL = serverA
+	r.rewrite(func(n *node.Node) {
+		owner, rev := n.Owner, n.Rev
+		*n = *earlier
+		n.Owner, n.Rev = owner, rev
+	})
+}
+
+// outdated returns a record from before the renewal by another conductor.
+func (r *bay) outdated() *node.Node {
+	earlier := r.node()
+	r.moveTo(serverB)
+	time.Sleep(time.Minute)
+	require.Equal(r.t, serverB, r.named())
+	return earlier
+}
+
+func TestOptionsAreRenewedAfterARestore(t *testing.T) { // S25, L6
+	diskless(t, func(r *bay) {
+		restored, err := rules.FromBackup(node.Env{}, r.outdated())
+		require.NoError(r.t, err)
+
+		r.goBackTo(restored.Node)
+		time.Sleep(time.Minute)
+		require.Equal(r.t, serverA, r.named())
+	})
+}
+
+func TestOptionsAreRenewedWhenAnOldFolderIsDoubted(t *testing.T) {
+	for _, next := range []func(*bay){
+		func(r *bay) { r.doubts.doubt.Store(false) },
+		func(r *bay) { r.ask(node.SetPower{Target: node.PowerOn}) },
+	} {
+		diskless(t, func(r *bay) {
+			r.ask(node.SetPower{Target: node.PowerOff})
+			r.goBackTo(r.outdated())
+			r.doubts.doubt.Store(true)
+			r.doubts.doubted.Store(uint64(r.node().Rev) + 1)
+			r.restart()
+			time.Sleep(time.Minute)
+			require.Equal(r.t, serverB, r.named())
+
+			next(r)
+			time.Sleep(2 * time.Minute)
+			require.Empty(r.t, r.node().LastError)
+			require.Equal(r.t, serverA, r.named())
+		})
+	}
+}
+
+func TestRestoreEndsARenewalWithoutAnError(t *testing.T) {
+	diskless(t, func(r *bay) {
+		recovers := r.refuse("")
+		r.moveTo(serverC)
+		restored, err := rules.FromBackup(node.Env{}, r.awaitRenewal())
+		require.NoError(r.t, err)
+		require.Empty(r.t, restored.Node.LastError)
+		require.Empty(r.t, restored.History)
+
+		recovers()
+		time.Sleep(10 * time.Minute)
+		require.Equal(r.t, serverC, r.named())
+
+		r.goBackTo(restored.Node)
+		time.Sleep(10 * time.Minute)
+		require.Equal(r.t, serverA, r.named())
 	})
 }

@@ -115,10 +115,11 @@ type setDoubts struct {
 	noDoubts
 	doubt     atomic.Bool
 	restarted atomic.Uint64
+	doubted   atomic.Uint64
 }
 
 func (d *setDoubts) Trust() node.Trust {
-	return node.Trust{Doubt: d.doubt.Load(), Restarted: node.Rev(d.restarted.Load())}
+	return node.Trust{Doubt: d.doubt.Load(), Restarted: node.Rev(d.restarted.Load()), Doubted: node.Rev(d.doubted.Load())}
 }
 
 // restart replaces the node's owner.

@@ -61,8 +61,20 @@ func (s *step) recordBootServers() {
 	}
 }
 
+// distrustBootOptions makes a renewal due, because another conductor may have written the options since (L6). One that is under way
+// ends without an error, as any failed renewal does.
+func (s *step) distrustBootOptions() {
+	n := s.n
+	if n.DriverInternalInfo[node.BootServersKey] != nil {
+		n.DriverInternalInfo = node.With(n.DriverInternalInfo, node.BootServersKey, unknownServers)
+	}
+	if n.Intent != nil && n.Intent.Verb == node.VerbRenewOptions {
+		n.Intent = nil
+	}
+}
+
 // keepBootServers runs in every commit of an existing node. It forgets another conductor's servers before Neutron is called, because
-// the node may return to that conductor after a write whose outcome is lost.
+// the node may return to that conductor after a write whose outcome is lost. Doubt makes it forget any servers (L6).
 func (s *step) keepBootServers() {
 	n := s.n
 	recorded := n.DriverInternalInfo[node.BootServersKey]
@@ -70,7 +82,7 @@ func (s *step) keepBootServers() {
 	case recorded == nil:
 	case !n.Busy() && !n.Netboots():
 		n.DriverInternalInfo = node.Without(n.DriverInternalInfo, node.BootServersKey)
-	case recorded != s.env.Facts.BootServers && serviceOf(n.Intent) == "network":
+	case recorded != s.env.Facts.BootServers && serviceOf(n.Intent) == "network", s.old.Rev < s.env.Facts.Trust.Doubted:
 		n.DriverInternalInfo = node.With(n.DriverInternalInfo, node.BootServersKey, unknownServers)
 	}
 }

@@ -62,6 +62,7 @@ func (s *step) distrust(how string) (node.Decision, error) {
 	s.distrustAgent()
 	forgetReturn(n)
 	forgetRelease(n.Intent)
+	s.distrustBootOptions()
 	if what := n.SideOperation(); what != "" {
 		s.dropOperation(how, what)
 	}
