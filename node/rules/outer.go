@@ -36,6 +36,7 @@ func outer(n *node.Node) node.Node {
 	o.Suspect, o.Check = false, node.Check{}
 	o.WasAvailable = false
 	o.SSH = nil
+	o.AgentStart = 0
 	o.Newcomer = ""
 	o.StoredHolds = nil
 	o.ErrorNote = node.ErrorNote{}
