@@ -94,7 +94,7 @@ stories: ## rewrite the expected answers of the stories; read the diff
 	$(GO) test ./node/rules -run 'Stories|Answers' -rewrite
 
 golden: ## rewrite the documents that are made from tables; read the diff
-	$(GO) test ./internal/config ./internal/errcode ./node/rules ./node/gate ./httpapi/policy ./inventory/wire -update
+	$(GO) test ./internal/config ./internal/errcode ./internal/shared/fact ./node/rules ./node/gate ./httpapi/policy ./inventory/wire -update
 	$(GO) test ./httpapi -run EndpointsPage -update
 	$(GO) test ./cmd/ferrite -run CommandsPage -update
 

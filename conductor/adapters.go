@@ -6,8 +6,6 @@ package conductor
 import (
 	"cmp"
 	"context"
-	"encoding/json"
-	"errors"
 	"slices"
 	"time"
 
@@ -18,6 +16,7 @@ import (
 	"ferrite/cluster"
 	"ferrite/cluster/routing"
 	"ferrite/httpapi"
+	"ferrite/internal/shared/fact"
 	"ferrite/node"
 	"ferrite/notify"
 	"ferrite/persistence"
@@ -106,7 +105,7 @@ type member struct {
 // members lists all conductors, former ones included, and says which are alive.
 type members struct {
 	self   member
-	store  persistence.Store
+	all    *fact.Many[member]
 	alive  func() *cluster.View
 	place  *routing.Placement
 	policy *node.Policy
@@ -115,16 +114,10 @@ type members struct {
 // Conductors lists the members, alive or not as the gossip says now: the View that places nodes may be frozen (S7).
 func (m *members) Conductors() (out []httpapi.Conductor) {
 	v := m.alive()
-	m.store.Scan(persistence.KindConductor, "", func(r persistence.Record) bool {
-		var x member
-		b, _ := r.Value.([]byte)
-		if err := json.Unmarshal(b, &x); err != nil {
-			return true // written by a newer version
-		}
-		_, alive := v.Find(x.Hostname)
-		out = append(out, httpapi.Conductor{Hostname: x.Hostname, Group: x.Group, Alive: alive, Drivers: x.Drivers, CreatedAt: x.CreatedAt, UpdatedAt: x.UpdatedAt})
-		return true
-	})
+	for name, x := range m.all.All() {
+		_, alive := v.Find(name)
+		out = append(out, httpapi.Conductor{Hostname: name, Group: x.Group, Alive: alive, Drivers: slices.Clone(x.Drivers), CreatedAt: x.CreatedAt, UpdatedAt: x.UpdatedAt})
+	}
 	return out
 }
 
@@ -149,45 +142,35 @@ func (m *members) Self() string { return m.self.Hostname }
 
 // register writes this conductor's public facts into the log.
 func register(ctx context.Context, s persistence.Store, self member) error {
-	key := persistence.Key{Kind: persistence.KindConductor, ID: self.Hostname}
-	cond := persistence.Cond{Key: key}
-	var old member
-	if r, ok := s.Get(key); ok {
-		cond.Rev = r.Rev
-		if b, ok := r.Value.([]byte); ok && json.Unmarshal(b, &old) == nil && !old.CreatedAt.IsZero() {
-			self.CreatedAt = old.CreatedAt
-		}
-	}
-	b, err := json.Marshal(self)
-	if err != nil {
+	key := fact.Conductors.KeyOf(self.Hostname)
+	stored, _ := s.Get(key)
+	old, _ := fact.Decode[member](stored) // one that cannot be read is replaced
+	self.CreatedAt = cmp.Or(old.CreatedAt, self.CreatedAt)
+
+	tx := persistence.Tx{Del: self.Registration(old.Consent)}
+	if err := fact.Put(&tx, key, stored.Rev, self); err != nil {
 		return err
 	}
-	_, err = s.Commit(ctx, persistence.Tx{If: []persistence.Cond{cond}, Put: []persistence.Put{{Key: key, Value: b}}, Del: self.Registration(old.Consent)})
+	_, err := s.Commit(ctx, tx)
 	return err
 }
 
 // identity is the cluster's id, made when the log begins. Message ids depend on it, so that two clusters which share one
 // NATS, or a log restored from a backup, never use an id twice (N2).
-func identity(ctx context.Context, s persistence.Store) (string, error) {
-	if id := knownIdentity(s); id != "" {
-		return id, nil
-	}
-	key := persistence.Key{Kind: persistence.KindSetting, ID: clusterID}
-	id := uuid.NewString()
-	_, err := s.Commit(ctx, persistence.Tx{If: []persistence.Cond{{Key: key}}, Put: []persistence.Put{{Key: key, Value: []byte(id)}}})
-	var conflict *persistence.Conflict
-	if errors.As(err, &conflict) { // another conductor was first
-		b, _ := conflict.Cur.Value.([]byte)
-		return string(b), nil
-	}
+func identity(ctx context.Context, s persistence.Store) (id string, err error) {
+	err = persistence.NewSetting(s, fact.ClusterID.Key()).Update(ctx, func(stored []byte) []byte {
+		id = cmp.Or(string(stored), uuid.NewString())
+		if len(stored) > 0 {
+			return nil
+		}
+		return []byte(id)
+	})
 	return id, err
 }
 
 // knownIdentity is the cluster's id as the local copy has it, "" = it has none yet.
 func knownIdentity(s persistence.Store) string {
-	r, _ := s.Get(persistence.Key{Kind: persistence.KindSetting, ID: clusterID})
-	b, _ := r.Value.([]byte)
-	return string(b)
+	return string(persistence.NewSetting(s, fact.ClusterID.Key()).Read())
 }
 
 // feed is the outbox as a publisher reads it, with the cursor of its name.

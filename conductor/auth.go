@@ -5,7 +5,6 @@ package conductor
 
 import (
 	"context"
-	"encoding/json"
 
 	"ferrite/httpapi"
 	"ferrite/httpapi/policy"
@@ -49,18 +48,13 @@ func (c *Conductor) lineage() httpapi.Lineage {
 // userPeers lists the conductors whose users and roles are compared (A11).
 func (c *Conductor) userPeers() (peers []httpapi.UserPeer) {
 	view := c.living()
-	c.shelf.Scan(persistence.KindConductor, "", func(r persistence.Record) bool {
-		var registered member
-		text, _ := r.Value.([]byte)
-		if json.Unmarshal(text, &registered) != nil || registered.NoLocalUsers {
-			return true
-		}
-
-		seen, alive := view.Find(registered.Hostname)
+	for name, m := range c.registered.All() {
+		seen, alive := view.Find(name)
 		present := alive && !seen.Cut && !seen.Joining
-		peers = append(peers, httpapi.UserPeer{Name: registered.Hostname, Started: registered.UpdatedAt, Present: present})
-		return true
-	})
+		if !m.NoLocalUsers {
+			peers = append(peers, httpapi.UserPeer{Name: name, Started: m.UpdatedAt, Present: present})
+		}
+	}
 	return peers
 }
 

@@ -35,6 +35,7 @@ import (
 	"ferrite/fleet/sensors"
 	"ferrite/internal/ctxtime"
 	"ferrite/internal/gcburst"
+	"ferrite/internal/shared/fact"
 	"ferrite/internal/visits"
 	"ferrite/node"
 	"ferrite/notify"
@@ -92,6 +93,7 @@ type Conductor struct {
 	repairing  atomic.Pointer[persistence.Trouble] // during opening; nil = nothing is damaged
 	imageStats lastKnown[imagecache.Stats]
 	shelf      shelf
+	registered *fact.Many[member]
 	hardware   hardware // from serving on
 	jobs       *bulk.Jobs
 	baselines  baselines
@@ -149,6 +151,7 @@ func Start(ctx context.Context, cfg Config) (*Conductor, error) {
 	}
 	gcburst.Watch()
 	c := &Conductor{cfg: cfg, log: cfg.Logger, failed: make(chan error, 4), incarnation: newIncarnation()}
+	c.registered = &fact.Many[member]{Store: &c.shelf, Row: fact.Conductors}
 	c.descriptors = c.cfg.Descriptors()
 	c.catalog = c.descriptors.Catalog()
 	c.placement = routing.Alone(cfg.Name, cfg.Group, c.incarnation, c.catalog.Drivers)

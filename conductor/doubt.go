@@ -5,7 +5,6 @@ package conductor
 
 import (
 	"context"
-	"encoding/json"
 	"fmt"
 	"maps"
 	"slices"
@@ -131,10 +130,8 @@ func (c *Conductor) witnesses(firstSeen *cluster.View) (following []string, awai
 // notedLastRun reports whether the version that last ran under this name kept the folder's note. Every version registers at its start,
 // and an older one drops the field.
 func (c *Conductor) notedLastRun() bool {
-	r, _ := c.store.Get(persistence.Key{Kind: persistence.KindConductor, ID: c.cfg.Name})
-	b, _ := r.Value.([]byte)
-	var last member
-	return json.Unmarshal(b, &last) == nil && last.NotesRuns
+	last := c.registered.Find(c.cfg.Name)
+	return last != nil && last.NotesRuns
 }
 
 // protect puts a node into maintenance because its machine may be in use.

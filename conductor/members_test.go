@@ -8,6 +8,7 @@ import (
 	"testing"
 
 	"ferrite/cluster"
+	"ferrite/internal/shared/fact"
 	"ferrite/persistence/memory"
 )
 
@@ -24,7 +25,7 @@ func TestTheListOfConductorsTellsOfNow(t *testing.T) {
 		both := cluster.NewView(1, []cluster.Member{{Name: "c1", Incarnation: 1}, {Name: "c2", Incarnation: 2}})
 		for want, known := range map[bool]*cluster.View{true: both, false: cluster.NewView(2, both.Members[1:])} {
 			alive := map[string]bool{}
-			for _, x := range (&members{store: s, alive: func() *cluster.View { return known }}).Conductors() {
+			for _, x := range (&members{all: &fact.Many[member]{Store: s, Row: fact.Conductors}, alive: func() *cluster.View { return known }}).Conductors() {
 				alive[x.Hostname] = x.Alive
 			}
 			if !maps.Equal(alive, map[string]bool{"c1": want, "c2": true}) {

@@ -4,7 +4,6 @@
 package conductor
 
 import (
-	"encoding/json"
 	"slices"
 
 	"ferrite/bmc"
@@ -12,7 +11,6 @@ import (
 	"ferrite/cluster/routing"
 	"ferrite/conductor/admin"
 	"ferrite/node"
-	"ferrite/persistence"
 )
 
 // announcedDrivers is this conductor's cluster.Member.Drivers.
@@ -21,22 +19,16 @@ func (c *Conductor) announcedDrivers() string { return routing.DriversOf(&c.cfg.
 // own turns gossip's View into the one that places nodes.
 func (c *Conductor) own(v *cluster.View) *cluster.View {
 	v = c.candidate.Own(c.identity, v)
-	return v.ByDriver(absent(c.store, v))
+	return v.ByDriver(c.absent(v))
 }
 
 // absent returns the registered conductors that are down or still starting, with the drivers of their last run.
-func absent(store persistence.Store, v *cluster.View) (out []cluster.Member) {
-	store.Scan(persistence.KindConductor, "", func(r persistence.Record) bool {
-		if m, alive := v.Find(r.ID); alive && !m.Joining {
-			return true
+func (c *Conductor) absent(v *cluster.View) (out []cluster.Member) {
+	for name, last := range c.registered.All() {
+		if m, alive := v.Find(name); !alive || m.Joining {
+			out = append(out, cluster.Member{Name: name, Group: last.Group, Drivers: last.Announced})
 		}
-		var x member
-		b, _ := r.Value.([]byte)
-		if json.Unmarshal(b, &x) == nil {
-			out = append(out, cluster.Member{Name: r.ID, Group: x.Group, Drivers: x.Announced})
-		}
-		return true
-	})
+	}
 	return out
 }
 

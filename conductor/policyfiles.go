@@ -5,13 +5,11 @@ package conductor
 
 import (
 	"context"
-	"encoding/json"
 	"time"
 
 	"ferrite/httpapi"
 	"ferrite/httpapi/policy"
 	"ferrite/internal/ctxtime"
-	"ferrite/persistence"
 )
 
 // ReadPolicyFiles returns the rules of some files of oslo.policy, the weakest of which comes first.
@@ -41,36 +39,20 @@ func (c *Conductor) recordDigest(ctx context.Context) error {
 	ctx, cancel := context.WithTimeout(ctx, 10*time.Second)
 	defer cancel()
 
-	key := persistence.Key{Kind: persistence.KindConductor, ID: c.cfg.Name}
-	record, _ := c.store.Get(key)
-	text, _ := record.Value.([]byte)
-	digest := c.policyFiles().Digest()
-	var self member
-	if err := json.Unmarshal(text, &self); err != nil || self.PolicyDigest == digest {
-		return err
-	}
-
-	self.PolicyDigest = digest
-	text, _ = json.Marshal(self) // it was just decoded
-	tx := persistence.Tx{If: []persistence.Cond{{Key: key, Rev: record.Rev}}, Put: []persistence.Put{{Key: key, Value: text}}}
-	_, err := c.store.Commit(ctx, tx)
-	return err
+	return c.registered.Update(ctx, c.cfg.Name, func(self *member, found bool) (bool, error) {
+		before := self.PolicyDigest
+		self.PolicyDigest = c.policyFiles().Digest()
+		return found && self.PolicyDigest != before, nil
+	})
 }
 
 // policyPeers lists the policies that the living conductors obey.
 func (c *Conductor) policyPeers() (peers []httpapi.PolicyPeer) {
 	view := c.living()
-	c.shelf.Scan(persistence.KindConductor, "", func(r persistence.Record) bool {
-		var registered member
-		text, _ := r.Value.([]byte)
-		if json.Unmarshal(text, &registered) != nil {
-			return true
+	for name, m := range c.registered.All() {
+		if _, alive := view.Find(name); alive {
+			peers = append(peers, httpapi.PolicyPeer{Name: name, Digest: m.PolicyDigest})
 		}
-
-		if _, alive := view.Find(registered.Hostname); alive {
-			peers = append(peers, httpapi.PolicyPeer{Name: registered.Hostname, Digest: registered.PolicyDigest})
-		}
-		return true
-	})
+	}
 	return peers
 }

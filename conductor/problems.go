@@ -5,8 +5,6 @@ package conductor
 
 import (
 	"context"
-	"encoding/json"
-	"sync"
 	"time"
 
 	"github.com/prometheus/client_golang/prometheus"
@@ -17,7 +15,6 @@ import (
 	"ferrite/internal/clusterversion"
 	"ferrite/inventory/health"
 	"ferrite/node"
-	"ferrite/persistence"
 )
 
 // HealthSettings is how the health of machines is checked and used.
@@ -37,33 +34,18 @@ func (c *Conductor) newBoard() *problems.Board {
 		}
 		return c.fleet.Settings()
 	}
-	checksHealth := healthCheckers(&c.shelf)
 	return problems.NewBoard(&c.shelf, problems.Config{
 		Host:    c.cfg.Name,
 		Enabled: func() bool { return c.cfg.Health.on() && settings().SyncInterval > 0 }, // the checks follow the power sync
-		Watched: func(n *node.Node) bool { return checksHealth(c.placement.Owner(n)) },
+		Watched: c.isWatched,
 		Topic:   func() (string, string) { return settings().SubnetTopic, settings().EventFormat },
 	})
 }
 
-// healthCheckers returns whether the conductor of a name has registered that it checks health. That depends on its settings.
-func healthCheckers(store persistence.Store) func(name string) bool {
-	type answer struct {
-		rev    node.Rev
-		checks bool
-	}
-	var known sync.Map // by name
-	return func(name string) bool {
-		r, _ := store.Get(persistence.Key{Kind: persistence.KindConductor, ID: name})
-		if a, ok := known.Load(name); ok && a.(answer).rev == r.Rev {
-			return a.(answer).checks
-		}
-		var m member
-		data, _ := r.Value.([]byte)
-		_ = json.Unmarshal(data, &m) // one that is missing checks nothing
-		known.Store(name, answer{r.Rev, m.ChecksHealth})
-		return m.ChecksHealth
-	}
+// isWatched reports whether a node's owner has registered that it checks health. That depends on its settings.
+func (c *Conductor) isWatched(n *node.Node) bool {
+	owner := c.registered.Find(c.placement.Owner(n))
+	return owner != nil && owner.ChecksHealth
 }
 
 // watchHealth starts the checks of this conductor's machines.

@@ -78,8 +78,7 @@ func (c *Conductor) isPeer(name string) bool {
 			return true
 		}
 	}
-	_, hasRecord := c.store.Get(persistence.Key{Kind: persistence.KindConductor, ID: name})
-	return hasRecord
+	return c.registered.Find(name) != nil
 }
 
 // relaySensors returns the function that hands sensor data to RabbitMQ, or nil if none goes there.

@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"ferrite/cluster/routing"
+	"ferrite/internal/shared/fact"
 	"ferrite/internal/trust"
 	"ferrite/node"
 	"ferrite/notify"
@@ -88,11 +89,8 @@ func (c *Conductor) Alive(ctx context.Context) error {
 
 // writes returns an error if a log write hangs.
 func (c *Conductor) writes(ctx context.Context) error {
-	key := persistence.Key{Kind: persistence.KindSetting, ID: "alive/" + c.cfg.Name}
-	was, _ := c.store.Get(key)
-	_, err := c.store.Commit(ctx, persistence.Tx{
-		If: []persistence.Cond{{Key: key, Rev: was.Rev}}, Put: []persistence.Put{{Key: key, Value: []byte(time.Now().UTC().Format(time.RFC3339))}},
-	})
+	now := []byte(time.Now().UTC().Format(time.RFC3339))
+	err := persistence.NewSetting(c.store, fact.Alive.KeyOf(c.cfg.Name)).Update(ctx, func([]byte) []byte { return now })
 	if err != nil && (ctx.Err() != nil || errors.Is(err, context.DeadlineExceeded)) {
 		return fmt.Errorf("the log takes no write: %w", err)
 	}

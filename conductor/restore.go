@@ -8,15 +8,13 @@ import (
 
 	"github.com/google/uuid"
 
+	"ferrite/internal/shared/fact"
 	"ferrite/persistence/archive"
 )
-
-// clusterID is the setting that message ids are made from (N2): see identity.
-const clusterID = "cluster_id"
 
 // RestoreWith makes the data folder of a conductor from a backup (L5). It sets cfg.Settings itself: the cluster gets a new id, so that its
 // message ids cannot collide with those of the original cluster, which may have kept running.
 func RestoreWith(from io.ReadSeeker, cfg archive.RestoreConfig) (*archive.Restored, error) {
-	cfg.Settings = map[string][]byte{clusterID: []byte(uuid.NewString())}
+	cfg.Settings = map[string][]byte{fact.ClusterID.Key().ID: []byte(uuid.NewString())}
 	return archive.Restore(from, cfg)
 }

@@ -54,7 +54,7 @@ func (c *Conductor) makeAPI() error {
 		Metrics: c.metricsHandler(answers), Observe: answers.observe,
 		Dashboard: web.File, Hosts: c.cfg.APIHosts, Keys: c.signers.InUse, Place: c.cfg.UIPlace, Planner: enroll.Planner(c.catalog),
 		SetMemberState: admin.API(c.parts).SetMemberState, SyncInterval: c.syncInterval, VNC: c.cfg.VNC, Screen: c.hardware.screen, VIFs: &c.hardware,
-		Members:  &members{self: self, store: &c.shelf, alive: c.living, place: c.placement, policy: &c.cfg.Policy},
+		Members:  &members{self: self, all: c.registered, alive: c.living, place: c.placement, policy: &c.cfg.Policy},
 		Hardware: &c.hardware, Resources: &c.resources, Discovery: c.cfg.Discovery, BIOSBootLoader: c.cfg.Direct.BIOSBootLoader, ImageFormats: c.cfg.Direct.Formats, Jobs: c.jobs,
 		Logger: c.log, TLS: c.cfg.APITLS, PublicEndpoint: c.cfg.PublicEndpoint, Proxy: c.cfg.Proxy, Limits: c.cfg.APILimits,
 		Changes: &c.shelf, Placement: func() uint64 { return c.placement.View().Digest() },

@@ -5,11 +5,9 @@ package conductor
 
 import (
 	"context"
-	"encoding/json"
 	"time"
 
 	"ferrite/httpapi"
-	"ferrite/persistence"
 )
 
 // teardownLimit is the limit on teardowns as the API and the metrics see it.
@@ -33,16 +31,12 @@ func (t teardownLimit) Status() httpapi.TeardownStatus {
 // differing returns the living conductors that were started with another limit.
 func (t teardownLimit) differing() []httpapi.ConductorLimit {
 	view, others := t.c.living(), []httpapi.ConductorLimit{}
-	t.c.shelf.Scan(persistence.KindConductor, "", func(r persistence.Record) bool {
-		var m member
-		b, _ := r.Value.([]byte)
-		_ = json.Unmarshal(b, &m) // one that cannot be read is not known to have the limit
-		_, alive := view.Find(r.ID)
-		if alive && r.ID != t.c.cfg.Name && m.MaxTeardowns != t.c.cfg.MaxTeardowns {
-			others = append(others, httpapi.ConductorLimit{Conductor: r.ID, Limit: m.MaxTeardowns})
+	for name, m := range t.c.registered.All() {
+		_, alive := view.Find(name)
+		if alive && name != t.c.cfg.Name && m.MaxTeardowns != t.c.cfg.MaxTeardowns {
+			others = append(others, httpapi.ConductorLimit{Conductor: name, Limit: m.MaxTeardowns})
 		}
-		return true
-	})
+	}
 	return others
 }
 

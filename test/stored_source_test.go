@@ -25,6 +25,7 @@ import (
 // productSource is the product's code without its tests.
 type productSource struct {
 	files     []*ast.File
+	paths     []string                 // of the files, from the root of the repository
 	constants map[string]*ast.BasicLit // by "package.name"
 }
 
@@ -44,6 +45,7 @@ func readProductSource(t *testing.T) *productSource {
 		file, err := parser.ParseFile(token.NewFileSet(), name, nil, parser.SkipObjectResolution)
 		if err == nil {
 			s.add(file)
+			s.paths = append(s.paths, strings.TrimPrefix(name, "../"))
 		}
 		return err
 	}))
@@ -131,11 +133,11 @@ func (s *productSource) things() (things []storedThing) {
 	return slices.DeleteFunc(things, func(x storedThing) bool { return x.name == "" })
 }
 
-// The code also names what no short run stores: the files of a recovery, or the record of a subnet's outage.
+// The code also names what no short run stores, such as the files of a recovery.
 func TestStoredThingsOfTheSourceAreListed(t *testing.T) { // L1
 	t.Parallel()
 	things := readProductSource(t).things()
-	require.Subset(t, things, []storedThing{{inFolder, "RECOVERING"}, {inFolder, "images"}, {inState, "h"}, {asSetting, "subnet/"}})
+	require.Subset(t, things, []storedThing{{inFolder, "RECOVERING"}, {inFolder, "images"}, {inState, "h"}, {asSetting, "doubt"}})
 	for _, kind := range persistence.Kinds() {
 		things = append(things, storedThing{asKind, kind.Info().Name})
 	}
@@ -145,4 +147,23 @@ func TestStoredThingsOfTheSourceAreListed(t *testing.T) { // L1
 		return x.place == inFolder && len(table.lacks(asFolder)) == 0
 	})
 	assert.Empty(t, missing, unlisted)
+}
+
+// Without the kind, code gets the key of a setting only from a row.
+func TestStoredSettingsComeFromTheTable(t *testing.T) { // L5
+	t.Parallel()
+	s := readProductSource(t)
+	var naming []string
+	for i, file := range s.files {
+		for n := range ast.Preorder(file) {
+			if name, ok := n.(*ast.Ident); ok && name.Name == "KindSetting" {
+				naming = append(naming, s.paths[i])
+				break
+			}
+		}
+	}
+	assert.ElementsMatch(t, []string{
+		"internal/shared/fact/table.go", "persistence/keys.go", "persistence/kinds.go",
+		"persistence/archive/transplant.go", "persistence/state/keys.go", "persistence/state/largeapply.go",
+	}, naming, "declare a setting in internal/shared/fact/table.go, and take its key from that row")
 }

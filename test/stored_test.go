@@ -20,6 +20,7 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
+	"ferrite/internal/shared/fact"
 	"ferrite/internal/testwait"
 	"ferrite/persistence"
 	"ferrite/persistence/datadir"
@@ -38,12 +39,12 @@ const (
 	asSetting = "setting"
 )
 
-const unlisted = `these need a row with their format under "What is stored" in docs/development/FORMATS.md`
+const unlisted = `these need a row with their format under "What is stored" in docs/development/FORMATS.md; a setting needs one in package fact`
 
 // storedTable is the manual's table. Its names are patterns: * is any text without a slash, and a final slash covers all that follows.
 type storedTable []storedThing
 
-// storedThings reads the table, and requires a current format of each row.
+// storedThings reads the table, and requires a current format of each row. The settings come from their declarations.
 func storedThings(t *testing.T) (table storedTable) {
 	t.Helper()
 	page, err := os.ReadFile("../docs/development/FORMATS.md")
@@ -62,6 +63,9 @@ func storedThings(t *testing.T) (table storedTable) {
 		for _, name := range quoted.FindAllStringSubmatch(row[2], -1) {
 			table = append(table, storedThing{row[1], name[1]})
 		}
+	}
+	for _, row := range fact.Settings {
+		table = append(table, storedThing{asSetting, row.Key().ID})
 	}
 	return table
 }

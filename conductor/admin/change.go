@@ -12,6 +12,7 @@ import (
 	"ferrite/cluster"
 	"ferrite/httpapi"
 	"ferrite/internal/prose"
+	"ferrite/internal/shared/fact"
 	"ferrite/node"
 	"ferrite/persistence"
 	"ferrite/persistence/raftstore"
@@ -113,7 +114,7 @@ func (c Conductor) Evict(ctx context.Context, name string) error {
 
 // forget takes a conductor off the list that GET /v1/conductors shows; listed says whether it was on it.
 func (c Conductor) forget(ctx context.Context, name string) (listed bool, err error) {
-	key := persistence.Key{Kind: persistence.KindConductor, ID: name}
+	key := fact.Conductors.KeyOf(name)
 	r, listed := c.Store.Get(key)
 	if !listed {
 		return false, nil

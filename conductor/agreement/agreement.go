@@ -6,17 +6,17 @@ package agreement
 import (
 	"context"
 	"encoding/json"
-	"errors"
 	"fmt"
 	"time"
 
 	"ferrite/cluster"
+	"ferrite/internal/shared/fact"
 	"ferrite/node"
 	"ferrite/persistence"
 )
 
 // Key names the record of the settings. Earlier releases also listed their drivers in it, which are ignored.
-var Key = persistence.Key{Kind: persistence.KindSetting, ID: "agreed"}
+var Key = fact.Agreed.Key()
 
 // Settings are the settings that must be equal on all conductors (L4).
 type Settings struct {
@@ -36,25 +36,16 @@ type Party struct {
 // Agree compares this conductor's settings with those of the cluster. Only a lone living conductor may change them.
 // It writes nothing if they are equal, because a conductor with a full disk must be able to start.
 func (c Party) Agree(ctx context.Context) error {
-	mine, _ := json.Marshal(c.Settings) // plain fields cannot fail
-	for {
-		r, stored := c.Store.Get(Key)
-		value, _ := r.Value.([]byte)
-		theirs := decode(value)
-		if theirs == c.Settings {
-			return nil
-		}
-		if stored && len(c.View().Members) > 1 {
-			return fmt.Errorf(differing, difference(theirs, c.Settings))
+	record := fact.One[Settings]{Store: c.Store, Key: Key}
+	return record.Update(ctx, func(theirs *Settings, stored bool) (bool, error) {
+		differ := *theirs != c.Settings
+		if differ && stored && len(c.View().Members) > 1 {
+			return false, fmt.Errorf(differing, difference(*theirs, c.Settings))
 		}
 
-		_, err := c.Store.Commit(ctx, persistence.Tx{
-			If: []persistence.Cond{{Key: Key, Rev: r.Rev}}, Put: []persistence.Put{{Key: Key, Value: mine}},
-		})
-		if !errors.As(err, new(*persistence.Conflict)) {
-			return err
-		}
-	}
+		*theirs = c.Settings
+		return differ, nil
+	})
 }
 
 // differing is the message for a conductor whose settings differ.
@@ -63,17 +54,12 @@ const differing = "the cluster's settings differ from this conductor's: %s. Give
 // Differ explains why a newcomer's settings are refused, once for the newcomer and once for our log; "" = they are accepted.
 // Settings that this version cannot read are left to Agree.
 func (a Settings) Differ(theirs []byte) (told, tell string) {
-	x := decode(theirs)
+	var x Settings
+	_ = json.Unmarshal(theirs, &x)
 	if x == a || x == (Settings{}) {
 		return "", ""
 	}
 	return fmt.Sprintf(differing, difference(a, x)), difference(x, a)
-}
-
-// decode reads what a conductor has written, perhaps one of another version. What cannot be read is zero.
-func decode(b []byte) (a Settings) {
-	_ = json.Unmarshal(b, &a)
-	return a
 }
 
 func difference(theirs, mine Settings) string {

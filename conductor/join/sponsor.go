@@ -7,8 +7,6 @@ import (
 	"context"
 	"crypto/rand"
 	"crypto/tls"
-	"encoding/json"
-	"errors"
 	"fmt"
 	"maps"
 	"net"
@@ -21,6 +19,7 @@ import (
 	"ferrite/conductor/certs"
 	"ferrite/httpapi"
 	"ferrite/httpapi/policy"
+	"ferrite/internal/shared/fact"
 	"ferrite/node"
 	"ferrite/persistence"
 )
@@ -65,30 +64,18 @@ func refuse(kind node.Kind, format string, args ...any) error {
 
 // update changes the record by compare-and-set. It calls change again after a conflict.
 func (s *Sponsor) update(ctx context.Context, change func(map[string]entry) error) error {
-	for {
-		if _, err := s.Store.ReadIndex(ctx); err != nil {
-			return err
-		}
-		tokens := map[string]entry{}
-		record, _ := s.Store.Get(persistence.JoinTokensKey)
-		if b, ok := record.Value.([]byte); ok {
-			if err := json.Unmarshal(b, &tokens); err != nil {
-				return fmt.Errorf("reading the join tokens: %w", err)
-			}
-		}
-		maps.DeleteFunc(tokens, func(_ string, e entry) bool { return time.Since(e.Expires) > keepExpired })
-		if err := change(tokens); err != nil {
-			return err
-		}
-		b, err := json.Marshal(tokens)
-		if err != nil {
-			return err
-		}
-		_, err = s.Store.Commit(ctx, persistence.Tx{If: []persistence.Cond{{Key: persistence.JoinTokensKey, Rev: record.Rev}}, Put: []persistence.Put{{Key: persistence.JoinTokensKey, Value: b}}})
-		if !errors.As(err, new(*persistence.Conflict)) {
-			return err
-		}
+	if _, err := s.Store.ReadIndex(ctx); err != nil {
+		return err
 	}
+
+	record := fact.One[map[string]entry]{Store: s.Store, Key: fact.JoinTokens.Key(), Strict: true}
+	return record.Update(ctx, func(tokens *map[string]entry, _ bool) (bool, error) {
+		if *tokens == nil {
+			*tokens = map[string]entry{}
+		}
+		maps.DeleteFunc(*tokens, func(_ string, e entry) bool { return time.Since(e.Expires) > keepExpired })
+		return true, change(*tokens)
+	})
 }
 
 // CreateToken records a new token.

@@ -7,9 +7,9 @@ import (
 	"bytes"
 	"context"
 	"encoding/json"
-	"errors"
 	"fmt"
 
+	"ferrite/internal/shared/fact"
 	"ferrite/inventory/baseline"
 	"ferrite/node"
 	"ferrite/persistence"
@@ -22,15 +22,8 @@ const (
 	maxNames     = 1_000_000 // that their host ranges stand for
 )
 
-// Baselines are stored as settings.
-const baselinePrefix = "baseline/"
-
 // stampKey is rewritten by each change. It keeps the bounds exact, and shows by one look whether anything has changed.
-var stampKey = setting("baselines")
-
-func setting(id string) persistence.Key {
-	return persistence.Key{Kind: persistence.KindSetting, ID: id}
-}
+var stampKey = fact.BaselineStamp.Key()
 
 // catalog is the baselines at one revision of the stamp.
 type catalog struct {
@@ -61,16 +54,14 @@ func (w *Watcher) catalog() *catalog {
 		return last
 	}
 	c := &catalog{rev: stamp.Rev, entries: map[string]entry{}}
-	w.store.Scan(persistence.KindSetting, baselinePrefix, func(r persistence.Record) bool {
-		name := r.ID[len(baselinePrefix):]
+	for name, r := range fact.Baselines.Records(w.store) {
 		record, _ := r.Value.([]byte)
 		e, known := last.entries[name]
 		if !known || !bytes.Equal(e.record, record) {
 			e = compile(name, record)
 		}
 		c.set, c.entries[name] = append(c.set, e.Compiled), e
-		return true
-	})
+	}
 	w.known.Store(c)
 	return c
 }
@@ -127,7 +118,7 @@ func (w *Watcher) Put(ctx context.Context, b *baseline.Baseline, replace bool) e
 		if old := c.set.Find(b.Name); old != nil && old.Digest != added.Digest && !replace {
 			return tx, refuse(node.Exists, "Another baseline is named %s: replace it, or choose another name.", b.Name)
 		}
-		return persistence.Tx{Put: []persistence.Put{{Key: setting(baselinePrefix + b.Name), Value: data}}}, c.checkRoom(added)
+		return persistence.Tx{Put: []persistence.Put{{Key: fact.Baselines.KeyOf(b.Name), Value: data}}}, c.checkRoom(added)
 	})
 }
 
@@ -135,24 +126,20 @@ func (w *Watcher) Put(ctx context.Context, b *baseline.Baseline, replace bool) e
 func (w *Watcher) Delete(ctx context.Context, name string) error {
 	return w.change(ctx, func(c *catalog) (persistence.Tx, error) {
 		_, err := c.set.Get(name)
-		return persistence.Tx{Del: []persistence.Key{setting(baselinePrefix + name)}}, err
+		return persistence.Tx{Del: []persistence.Key{fact.Baselines.KeyOf(name)}}, err
 	})
 }
 
 // change repeats an edit until no other writer comes between, or ctx ends.
 func (w *Watcher) change(ctx context.Context, edit func(*catalog) (persistence.Tx, error)) error {
-	for ctx.Err() == nil { // a conflict brings the replica up to date
+	return fact.Commit(ctx, w.store, func() (persistence.Tx, error) {
 		c := w.catalog()
 		tx, err := edit(c)
-		if err != nil {
-			return err
+		if err == nil {
+			err = fact.Put(&tx, stampKey, c.rev, struct{}{})
 		}
-		tx.If, tx.Put = []persistence.Cond{{Key: stampKey, Rev: c.rev}}, append(tx.Put, persistence.Put{Key: stampKey, Value: []byte("{}")})
-		if _, err := w.store.Commit(ctx, tx); !errors.As(err, new(*persistence.Conflict)) {
-			return err
-		}
-	}
-	return ctx.Err()
+		return tx, err
+	})
 }
 
 func refuse(kind node.Kind, format string, args ...any) error {

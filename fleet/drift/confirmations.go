@@ -13,6 +13,7 @@ import (
 	"strconv"
 	"time"
 
+	"ferrite/internal/shared/fact"
 	"ferrite/persistence"
 )
 
@@ -43,7 +44,7 @@ func slotOf(id uint64) int { return int(id >> 32 % slots) }
 
 var slotKeys = func() (keys [slots]persistence.Key) {
 	for slot := range keys {
-		keys[slot] = setting("readings/" + strconv.Itoa(slot))
+		keys[slot] = fact.Readings.KeyOf(strconv.Itoa(slot))
 	}
 	return keys
 }()

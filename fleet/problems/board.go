@@ -8,20 +8,16 @@ import (
 	"slices"
 	"time"
 
+	"ferrite/internal/shared/fact"
 	"ferrite/inventory/health"
 	"ferrite/node"
 	"ferrite/persistence"
 )
 
-// The records are stored as settings.
-const recordPrefix = "health/"
-
 // stampKey is rewritten with each change, so that one look shows whether there was any.
-var stampKey = persistence.Key{Kind: persistence.KindSetting, ID: "health"}
+var stampKey = fact.HealthStamp.Key()
 
-func keyOf(uuid string) persistence.Key {
-	return persistence.Key{Kind: persistence.KindSetting, ID: recordPrefix + uuid}
-}
+func keyOf(uuid string) persistence.Key { return fact.Health.KeyOf(uuid) }
 
 func bytesOf(r persistence.Record) []byte {
 	data, _ := r.Value.([]byte)
@@ -119,12 +115,11 @@ func (b *Board) each(fn func(n *node.Node, data []byte)) {
 	if !b.cfg.Enabled() {
 		return
 	}
-	b.store.Scan(persistence.KindSetting, recordPrefix, func(r persistence.Record) bool {
-		if n, ok := b.store.Node(r.ID[len(recordPrefix):]); ok && r.Rev >= n.Created {
+	for uuid, r := range fact.Health.Records(b.store) {
+		if n, ok := b.store.Node(uuid); ok && r.Rev >= n.Created {
 			fn(n, bytesOf(r))
 		}
-		return true
-	})
+	}
 }
 
 // Count counts all nodes by their health, and by the worst of their problems that nobody has acknowledged.

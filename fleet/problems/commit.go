@@ -5,10 +5,10 @@ package problems
 
 import (
 	"context"
-	"errors"
 	"slices"
 	"time"
 
+	"ferrite/internal/shared/fact"
 	"ferrite/inventory/health"
 	"ferrite/node"
 	"ferrite/persistence"
@@ -26,16 +26,16 @@ type editor func(n *node.Node, r health.Record) (health.Record, bool)
 // update edits the records of nodes in as few commits as it can. It returns how many of the nodes, from the first on, are done.
 func (b *Board) update(ctx context.Context, nodes []*node.Node, edit editor) (done int, _ error) {
 	for done < len(nodes) {
-		tx, taken := b.batch(nodes[done:], edit)
-		if len(tx.Put) > 0 {
-			tx.Put = append(tx.Put, persistence.Put{Key: stampKey, Value: []byte("{}")})
-			_, err := b.store.Commit(ctx, tx)
-			if errors.As(err, new(*persistence.Conflict)) && ctx.Err() == nil { // it has brought the replica up to date
-				continue
+		var taken int
+		err := fact.Commit(ctx, b.store, func() (tx persistence.Tx, _ error) {
+			tx, taken = b.batch(nodes[done:], edit)
+			if len(tx.Put) > 0 {
+				tx.Put = append(tx.Put, persistence.Put{Key: stampKey, Value: []byte("{}")})
 			}
-			if err != nil {
-				return done, err
-			}
+			return tx, nil
+		})
+		if err != nil {
+			return done, err
 		}
 		done += taken
 	}
@@ -97,17 +97,16 @@ func (b *Board) Strayed(ctx context.Context, n *node.Node) error {
 
 // dropOrphans deletes the records of deleted nodes. Releases up to 0.3.0 deleted a node without knowing of its record.
 func (b *Board) dropOrphans(ctx context.Context) error {
-	var orphans []persistence.Cond
-	b.store.Scan(persistence.KindSetting, recordPrefix, func(r persistence.Record) bool {
-		if _, exists := b.store.Node(r.ID[len(recordPrefix):]); !exists {
-			orphans = append(orphans, persistence.Cond{Key: r.Key, Rev: r.Rev})
+	var orphans []persistence.Record
+	for uuid, r := range fact.Health.Records(b.store) {
+		if _, exists := b.store.Node(uuid); !exists {
+			orphans = append(orphans, r)
 		}
-		return true
-	})
+	}
 	for part := range slices.Chunk(orphans, batchNodes) {
-		tx := persistence.Tx{If: part}
-		for _, c := range part {
-			tx.Del = append(tx.Del, c.Key)
+		var tx persistence.Tx
+		for _, r := range part {
+			fact.Delete(&tx, r)
 		}
 		if _, err := b.store.Commit(ctx, tx); err != nil {
 			return err

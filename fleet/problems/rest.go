@@ -7,6 +7,7 @@ import (
 	"strings"
 	"time"
 
+	"ferrite/internal/shared/fact"
 	"ferrite/inventory/health"
 	"ferrite/node"
 )
@@ -57,7 +58,7 @@ func (w *Watcher) noteChangedRecords() {
 		return
 	}
 	for _, d := range list {
-		if uuid, is := strings.CutPrefix(d.Key.ID, recordPrefix); is && w.machines[uuid] != nil {
+		if uuid, is := strings.CutPrefix(d.Key.ID, fact.Health.Key().ID); is && w.machines[uuid] != nil {
 			w.rouse(w.machines[uuid])
 		}
 	}

@@ -14,6 +14,7 @@ import (
 	"github.com/google/uuid"
 	"github.com/hashicorp/raft"
 
+	"ferrite/internal/shared/fact"
 	"ferrite/persistence"
 	"ferrite/persistence/datadir"
 	"ferrite/persistence/logfile"
@@ -219,7 +220,11 @@ func (r *recovery) write(w logfile.Store, id raft.ServerID) error {
 	}
 	e := &state.Entry{ // unconditional
 		Puts: []state.EntryPut{{Key: state.ClusterKey, Data: body}, {Key: persistence.RecoveryKey, Data: body}},
-		Dels: []persistence.Key{persistence.JoinTokensKey}, // a lost entry may have spent one (A4)
+	}
+	for _, row := range fact.Settings {
+		if row.Restore == fact.Revoked {
+			e.Dels = append(e.Dels, row.Key())
+		}
 	}
 	_ = e.Stamp(time.Now()) // crypto/rand never fails
 	servers := raft.Configuration{Servers: []raft.Server{{ID: id, Address: raft.ServerAddress(id)}}}

@@ -54,6 +54,8 @@ type Restored struct {
 	Open []OpenNode
 	// Protected are the nodes that are in maintenance because their machines may be in use.
 	Protected []ProtectedNode
+	// Unknown counts the records that only another release understands. They are restored unchanged.
+	Unknown int
 }
 
 // Restore creates a data folder from a backup (L5): all epochs are raised by 1000, revisions by a billion, earlier notifications are
@@ -170,6 +172,7 @@ func (cfg RestoreConfig) fill(d datadir.Folder, from io.Reader, large *largeChec
 		return t.pair(key, value, batch.Set)
 	})
 	out.Open, out.Protected = t.open, t.protected
+	out.Unknown = t.unknown
 	if err == nil {
 		err = t.settings(batch.Set)
 	}

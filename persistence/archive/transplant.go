@@ -7,12 +7,12 @@ import (
 	"cmp"
 	"encoding/binary"
 	"fmt"
-	"strings"
 	"time"
 
 	"github.com/google/uuid"
 
 	"ferrite/internal/clusterversion"
+	"ferrite/internal/shared/fact"
 	"ferrite/inventory"
 	"ferrite/node"
 	"ferrite/node/rules"
@@ -37,6 +37,7 @@ type transplant struct {
 	open  []OpenNode
 
 	version clusterversion.Version // of the restored cluster; 0 = the first
+	unknown int                    // settings that this release does not declare
 
 	jobs      *openJobs
 	protected []ProtectedNode
@@ -90,24 +91,12 @@ func (t *transplant) pair(key, value []byte, set func(key, value []byte) error) 
 			return nil // a conductor registers itself when it starts
 		}
 	case persistence.KindSetting:
-		if _, replaced := t.cfg.Settings[k.ID]; replaced || k == state.RotationKey { // all is sealed with one key now
-			return nil
-		}
-		if k == persistence.JoinTokensKey || k == persistence.RecoveryKey { // a token may have been spent since (A4)
-			return nil
-		}
-		if k == state.CountdownKey { // the way back gets its whole time again
+		if !t.keeps(k.ID) {
 			return nil
 		}
 		if k == state.VersionKey { // it is written anew, or it would count as one that an older release has restored
 			t.version = min(state.DecodeVersion(v.([]byte)), clusterversion.Newest)
 			return t.add(set, k, state.EncodeVersion(t.version))
-		}
-		if strings.HasPrefix(k.ID, persistence.NovaBacklogPrefix) { // Nova may know a newer state than the backup
-			return nil
-		}
-		if k == persistence.DoubtKey { // the restore itself distrusts every record
-			return nil
 		}
 	default:
 	}
@@ -118,6 +107,19 @@ func (t *transplant) pair(key, value []byte, set func(key, value []byte) error) 
 		t.users[ref.ID]++
 	}
 	return t.put(set, key, c.Encode(body))
+}
+
+// keeps reports whether a setting of the backup goes into the new folder. An unknown one does, because another release may need it.
+func (t *transplant) keeps(id string) bool {
+	if _, replaced := t.cfg.Settings[id]; replaced {
+		return false
+	}
+
+	row, declared := fact.Find(id)
+	if !declared {
+		t.unknown++
+	}
+	return row.Restore != fact.Dropped && row.Restore != fact.Revoked
 }
 
 // settings writes the settings that override the backup's.
@@ -142,7 +144,11 @@ func (t *transplant) node(n *node.Node, set func(key, value []byte) error) (*nod
 		}
 	}
 	if len(d.History) > 0 {
-		t.open = append(t.open, OpenNode{Name: cmp.Or(n.Name, n.UUID), Operation: n.SideOperation(), Was: n.ProvisionState, Is: d.Node.ProvisionState})
+		open := OpenNode{Name: cmp.Or(n.Name, n.UUID), Was: n.ProvisionState, Is: d.Node.ProvisionState}
+		if what := n.SideOperation(); what != node.VerbRenewOptions { // nobody has asked for that
+			open.Operation = what
+		}
+		t.open = append(t.open, open)
 	}
 	d.Node.Owner.Epoch += epochJump
 	return t.protect(d.Node), nil

@@ -7,6 +7,7 @@ import (
 	"net"
 
 	"ferrite/internal/clusterversion"
+	"ferrite/internal/shared/fact"
 )
 
 // noteVersion remembers which version a peer knows, and its connection if that is not the newest.
@@ -19,7 +20,7 @@ func (p *port) noteVersion(c net.Conn, theirs hello) {
 
 // noteKnown remembers which version a peer knows, if it is on the list of conductors.
 func (vs *Versions) noteKnown(name string, known clusterversion.Version) {
-	if _, listed := vs.s.Get(conductorKey(name)); listed {
+	if _, listed := vs.s.Get(fact.Conductors.KeyOf(name)); listed {
 		vs.shookAs.Store(name, known)
 	}
 }

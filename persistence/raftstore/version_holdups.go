@@ -5,13 +5,13 @@ package raftstore
 
 import (
 	"context"
-	"encoding/json"
 	"maps"
 	"slices"
 	"strings"
 	"time"
 
 	"ferrite/internal/clusterversion"
+	"ferrite/internal/shared/fact"
 	"ferrite/persistence"
 	"ferrite/persistence/state"
 )
@@ -89,19 +89,14 @@ func ConsentOf(b state.Bounds) Consent {
 	return Consent{clusterversion.Newest}
 }
 
-func conductorKey(name string) persistence.Key {
-	return persistence.Key{Kind: persistence.KindConductor, ID: name}
-}
-
 // consented reports whether a conductor's last run allowed a version. An older release shakes hands before it rewrites the record.
 func (vs *Versions) consented(name string, to clusterversion.Version) bool {
 	if known, met := vs.shookAs.Load(name); met && known.(clusterversion.Version) < to {
 		return false
 	}
-	var c Consent
-	r, _ := vs.s.Get(conductorKey(name))
-	b, _ := r.Value.([]byte)
-	return json.Unmarshal(b, &c) == nil && c.Protocol >= to
+	record, _ := vs.s.Get(fact.Conductors.KeyOf(name))
+	c, err := fact.Decode[Consent](record)
+	return err == nil && c.Protocol >= to
 }
 
 // holdups asks conductors whether they know a version.

@@ -10,6 +10,7 @@ import (
 
 	"github.com/cespare/xxhash/v2"
 
+	"ferrite/internal/shared/fact"
 	"ferrite/node"
 	"ferrite/persistence"
 	"ferrite/persistence/storage"
@@ -83,10 +84,10 @@ func largeDigest(id string, h LargeHead) (d Digest) {
 
 // DigestKey is the setting that keeps the digest beside the applied revision. The state machine writes it, and it is in no log entry and not
 // in memory. To older versions it is an ordinary setting, which they copy and leave stale.
-var DigestKey = persistence.Key{Kind: persistence.KindSetting, ID: "digest"}
+var DigestKey = fact.Digest.Key()
 
 // DigestCheckKey is the setting whose write makes every member measure its state at that revision.
-var DigestCheckKey = persistence.Key{Kind: persistence.KindSetting, ID: "digest-check"}
+var DigestCheckKey = fact.DigestCheck.Key()
 
 var digestPair = RecordKey(DigestKey)
 

@@ -80,6 +80,9 @@ func setAll(v reflect.Value, path string) {
 	}
 }
 
+// SetAll is for the tests that need a whole store.
+var SetAll = setAll
+
 // missingKeys returns the keys of "was", at any depth, that are missing or different in "is".
 func missingKeys(path string, was, is any) (out []string) {
 	if x, ok := was.(map[string]any); ok {

@@ -7,14 +7,15 @@ import (
 	"strconv"
 	"strings"
 
+	"ferrite/internal/shared/fact"
 	"ferrite/persistence"
 )
 
 // ClusterKey is the record that names the cluster.
-var ClusterKey = persistence.Key{Kind: persistence.KindSetting, ID: "cluster_id"}
+var ClusterKey = fact.ClusterID.Key()
 
 // RotationKey is the record of a rotation.
-var RotationKey = persistence.Key{Kind: persistence.KindSetting, ID: "cluster_key_rotation"}
+var RotationKey = fact.Rotation.Key()
 
 // Conductors of the first release exit on an unknown kind. Later kinds are therefore written as settings, which those keep, copy and back
 // up as opaque bytes: versions run side by side whatever has been added.

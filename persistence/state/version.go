@@ -5,6 +5,7 @@ package state
 
 import (
 	"ferrite/internal/clusterversion"
+	"ferrite/internal/shared/fact"
 	"ferrite/persistence"
 )
 
@@ -14,10 +15,10 @@ var (
 	// Its value has format 2, so that releases up to 0.2.0 refuse every folder, log entry and backup that holds it. The value is the byte 3,
 	// which means version 2, and then any later version in a second byte. Releases 0.3.0 and 0.4.0 do not read it, so their command
 	// "ferrite backup" still verifies what it gets.
-	VersionKey = persistence.Key{Kind: persistence.KindSetting, ID: "formats"}
+	VersionKey = fact.Version.Key()
 
 	// CountdownKey is the record with the time at which the cluster version rises, in RFC 3339.
-	CountdownKey = persistence.Key{Kind: persistence.KindSetting, ID: "version-rises"}
+	CountdownKey = fact.Countdown.Key()
 )
 
 // ClusterVersion returns the version that the replica has applied.

@@ -14,7 +14,7 @@ type place struct {
 // contracts: a caller that uses a contract must not know its implementation.
 var (
 	rules     = []string{"node", "node/gate", "node/flowplan", "node/protection", "inventory", "inventory/health"}
-	contracts = append([]string{"bmc", "cluster/command", "console/stream", "deploy/agent", "deploy/preflight", "inventory/wire", "internal/sso", "internal/plantext", "inventory/advice", "inventory/baseline", "inventory/hardware", "deploy/instance", "fleet/enroll/intake", "openstack/keystone", "openstack", "notify", "persistence", "httpapi/policy", "inventory/selector"}, rules...)
+	contracts = append([]string{"bmc", "cluster/command", "console/stream", "deploy/agent", "deploy/preflight", "inventory/wire", "internal/sso", "internal/plantext", "inventory/advice", "inventory/baseline", "inventory/hardware", "deploy/instance", "fleet/enroll/intake", "openstack/keystone", "openstack", "notify", "persistence", "internal/shared/fact", "httpapi/policy", "inventory/selector"}, rules...)
 	parts     = append([]string{
 		"actors",
 		"fleet/bulk",
@@ -103,14 +103,14 @@ var house = map[string]place{
 	"notify/embedded":           {1, nil, "a NATS server knows nothing of ours"},
 	"notify/nova":               {1, append([]string{"openstack", "notify"}, rules...), "Nova's callback: a second reader of the outbox, by notify's own contract"},
 	"persistence":               {1, rules, "the contract of a log whose records hold nodes and what belongs to them; it knows nobody who fulfils it"},
-	"persistence/archive":       {1, append([]string{"node/rules", "persistence", "persistence/datadir", "persistence/logfile", "persistence/seal", "persistence/state", "persistence/storage"}, rules...), "works on folders at rest, without a log that runs"},
+	"persistence/archive":       {1, append([]string{"internal/shared/fact", "node/rules", "persistence", "persistence/datadir", "persistence/logfile", "persistence/seal", "persistence/state", "persistence/storage"}, rules...), "works on folders at rest, without a log that runs"},
 	"persistence/datadir":       {1, nil, "the files of a folder, whatever the records in them say"},
 	"persistence/harm":          {1, []string{"persistence/datadir"}, "corrupts files for tests of any reader"},
 	"persistence/logfile":       {1, []string{"persistence/datadir"}, "entries are bytes to it"},
 	"persistence/memory":        {1, append([]string{"persistence", "persistence/seal", "persistence/state", "persistence/storage"}, rules...), "a store without a disk: for tests and benches, so that no other package may import it"},
-	"persistence/raftstore":     {1, append([]string{"persistence", "persistence/datadir", "persistence/logfile", "persistence/seal", "persistence/state", "persistence/storage"}, rules...), "a log that runs, alone or with others; it neither restores nor recovers"},
+	"persistence/raftstore":     {1, append([]string{"internal/shared/fact", "persistence", "persistence/datadir", "persistence/logfile", "persistence/seal", "persistence/state", "persistence/storage"}, rules...), "a log that runs, alone or with others; it neither restores nor recovers"},
 	"persistence/seal":          {1, []string{"node", "persistence/datadir"}, "node says which values are secret; a folder says which key it is sealed with"},
-	"persistence/state":         {1, append([]string{"persistence", "persistence/datadir", "persistence/seal", "persistence/storage"}, rules...), "what the log makes of its entries, wherever the log is"},
+	"persistence/state":         {1, append([]string{"internal/shared/fact", "persistence", "persistence/datadir", "persistence/seal", "persistence/storage"}, rules...), "what the log makes of its entries, wherever the log is"},
 	"persistence/storage":       {1, []string{"persistence/datadir"}, "pairs are bytes to it"},
 	"persistence/storetest":     {1, append([]string{"persistence"}, rules...), "the suite of all stores knows the contract"},
 	"inventory/selector":        {1, []string{"node"}, "the fields of nodes, and expressions that pick nodes by them; it knows neither the store nor HTTP"},
@@ -156,17 +156,17 @@ var house = map[string]place{
 	"web/test":                      {5, nil, "drives the real binary with a browser"},
 
 	"conductor/admin":      {3, append([]string{"actors", "cluster", "httpapi", "conductor/internal/doubt", "persistence/raftstore", "cluster/routing"}, contracts...), "an operator's view joins gossip, log and placement; it starts none of them"},
-	"conductor/agreement":  {3, []string{"cluster", "node", "persistence"}, "compares settings across gossip and log"},
+	"conductor/agreement":  {3, []string{"internal/shared/fact", "cluster", "node", "persistence"}, "compares settings across gossip and log"},
 	"conductor/founding":   {3, []string{"cluster"}, "decides from gossip alone, before a log exists"},
 	"conductor/certs":      {3, []string{"conductor/admin", "persistence/raftstore"}, "certificates and their expiry; it opens no port"},
-	"conductor/join":       {3, []string{"cluster", "conductor/certs", "conductor/clusterkey", "httpapi", "httpapi/policy", "node", "persistence", "persistence/datadir"}, "both ends of a join, and the files of a new cluster; it starts no conductor"},
+	"conductor/join":       {3, []string{"internal/shared/fact", "cluster", "conductor/certs", "conductor/clusterkey", "httpapi", "httpapi/policy", "node", "persistence", "persistence/datadir"}, "both ends of a join, and the files of a new cluster; it starts no conductor"},
 	"conductor/clusterkey": {3, []string{"cluster", "httpapi", "persistence/datadir", "persistence/raftstore", "persistence/seal"}, "between the operator's key file, the API and the store that seals"},
 
-	"conductor/internal/teardown":     {2, []string{"node", "node/flowplan", "node/protection", "node/gate", "persistence"}, "counts teardowns in the log before it passes them on; it knows no peer and no actor"},
+	"conductor/internal/teardown":     {2, []string{"internal/shared/fact", "node", "node/flowplan", "node/protection", "node/gate", "persistence"}, "counts teardowns in the log before it passes them on; it knows no peer and no actor"},
 	"fleet/problems":                  {2, contracts, "keeps the health of nodes in the log; its caller supplies the power sync and the drivers"},
-	"conductor/internal/doubt":        {2, []string{"node", "persistence", "persistence/datadir"}, "weighs the evidence of a folder's age, and keeps the result in the log; it knows no peer and no actor"},
-	"conductor/internal/novabacklog":  {2, []string{"node", "persistence"}, "keeps a set of nodes in the log; it calls nobody"},
-	"conductor/internal/rabbit":       {2, []string{"notify", "persistence", "internal/trust"}, "a further reader of the outbox, by notify's own contract"},
+	"conductor/internal/doubt":        {2, []string{"internal/shared/fact", "node", "persistence", "persistence/datadir"}, "weighs the evidence of a folder's age, and keeps the result in the log; it knows no peer and no actor"},
+	"conductor/internal/novabacklog":  {2, []string{"internal/shared/fact", "node", "persistence"}, "keeps a set of nodes in the log; it calls nobody"},
+	"conductor/internal/rabbit":       {2, []string{"internal/shared/fact", "notify", "persistence", "internal/trust"}, "a further reader of the outbox, by notify's own contract"},
 	"conductor/internal/paths":        {2, []string{"cluster"}, "probes the ports of the other members, and diverts requests; it knows neither the log nor nodes"},
 	"conductor/internal/reach":        {2, []string{"bmc", "cluster", "inventory/health", "node"}, "compares the members' readings of BMCs; it knows neither the log nor any one driver"},
 	"conductor/internal/catalogurl":   {2, []string{"openstack"}, "follows the API's URL in Keystone's catalog"},
@@ -201,6 +201,7 @@ var house = map[string]place{
 	"openstack/neutron": {2, append([]string{"bmc", "deploy/boot", "openstack"}, rules...), "a driver knows the contract and its service, no other driver"},
 
 	"internal/shared/outlets": {0, []string{"node"}, "compares the outlets of PDUs, for enrollment and for the gate alike"},
+	"internal/shared/fact":    {1, []string{"node", "persistence"}, "declares the stored settings for their users and for a restore; it knows none of their types"},
 	"internal/shared/turns":   {0, []string{"node"}, "one order for the calls to a device, without a protocol"},
 	"internal/shared/plugin":  {2, []string{"internal/shared/hostnames", "internal/shared/lockout", "internal/shared/turns", "inventory/health", "bmc", "node"}, "a driver that runs a site's programs; it knows no other driver"},
 
@@ -251,7 +252,7 @@ var floors = [][]string{
 	{"bmc", "persistence", "deploy/preflight"},
 	{
 		"persistence/datadir", "persistence/harm", "persistence/logfile", "persistence/seal", "persistence/storage",
-		"persistence", "persistence/storetest", "persistence/state", "persistence/memory", "persistence/archive", "persistence/raftstore",
+		"persistence", "internal/shared/fact", "persistence/storetest", "persistence/state", "persistence/memory", "persistence/archive", "persistence/raftstore",
 	},
 	{"conductor/drivers", "conductor/admin", "conductor/agreement", "conductor/founding", "conductor/clusterkey", "conductor/certs", "conductor/join", "conductor"},
 	{"cmd/ferrite/internal/readonly", "cmd/ferrite/internal/recording", "cmd/ferrite/internal/replay", "cmd/ferrite/internal/bmccheck", "cmd/ferrite/internal/*"},

@@ -5,10 +5,10 @@ package sweep
 
 import (
 	"cmp"
-	"encoding/json"
 	"maps"
 	"time"
 
+	"ferrite/internal/shared/fact"
 	"ferrite/node"
 	"ferrite/notify"
 	"ferrite/persistence"
@@ -25,22 +25,6 @@ type outage struct {
 	Seen  map[string]uint64 // the conductors that see it: incarnation by name
 }
 
-// outagePrefix begins the record's ID; the subnet follows.
-const outagePrefix = "subnet/"
-
-func outageKey(subnet string) persistence.Key {
-	return persistence.Key{Kind: persistence.KindSetting, ID: outagePrefix + subnet}
-}
-
-// decodeOutage returns nil if there is no record, or if a newer version has written it.
-func decodeOutage(r persistence.Record) *outage {
-	b, _ := r.Value.([]byte)
-	if o := new(outage); json.Unmarshal(b, o) == nil {
-		return o
-	}
-	return nil
-}
-
 // storedOutage is an outage in the log.
 type storedOutage struct {
 	rev    node.Rev
@@ -50,10 +34,13 @@ type storedOutage struct {
 // storedOutages returns the outages in the log by subnet.
 func (n *networks) storedOutages() map[string]storedOutage {
 	out := map[string]storedOutage{}
-	n.cfg.Store.Scan(persistence.KindSetting, outagePrefix, func(r persistence.Record) bool {
-		out[r.ID[len(outagePrefix):]] = storedOutage{r.Rev, decodeOutage(r)}
-		return true
-	})
+	for subnet, r := range fact.Outages.Records(n.cfg.Store) {
+		o, err := fact.Decode[outage](r)
+		if err != nil { // a newer version has written it
+			o = nil
+		}
+		out[subnet] = storedOutage{r.Rev, o}
+	}
 	return out
 }
 
@@ -116,16 +103,12 @@ func (o *outage) countedBy(living []node.Owner) string {
 
 // outageTx returns the one log entry of a step: the record or its deletion, and the notifications.
 func (n *networks) outageTx(subnet string, before storedOutage, next *outage, events []string) (persistence.Tx, error) {
-	key := outageKey(subnet)
-	tx := persistence.Tx{If: []persistence.Cond{{Key: key, Rev: before.rev}}}
+	key := fact.Outages.KeyOf(subnet)
+	var tx persistence.Tx
 	if next == nil {
-		tx.Del = []persistence.Key{key}
-	} else {
-		b, err := json.Marshal(next)
-		if err != nil {
-			return tx, err
-		}
-		tx.Put = []persistence.Put{{Key: key, Value: b}}
+		fact.Delete(&tx, persistence.Record{Key: key, Rev: before.rev})
+	} else if err := fact.Put(&tx, key, before.rev, next); err != nil {
+		return tx, err
 	}
 	o := cmp.Or(next, before.outage)
 	for _, event := range events {

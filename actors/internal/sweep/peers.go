@@ -8,6 +8,7 @@ import (
 	"sync"
 	"time"
 
+	"ferrite/internal/shared/fact"
 	"ferrite/node"
 )
 
@@ -149,10 +150,8 @@ func (u *subnet) downAtPeers() bool {
 	if cfg.Wanted == nil {
 		return false
 	}
-	r, _ := cfg.Store.Get(outageKey(u.name))
-	o := decodeOutage(r)
-	if o != nil {
-		delete(o.Seen, cfg.Self.Name)
-	}
-	return o != nil && len(o.Seen) > 0
+	r, _ := cfg.Store.Get(fact.Outages.KeyOf(u.name))
+	o, err := fact.Decode[outage](r)
+	delete(o.Seen, cfg.Self.Name)
+	return err == nil && len(o.Seen) > 0
 }

@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"ferrite/internal/ctxtime"
+	"ferrite/internal/shared/fact"
 	"ferrite/internal/wallclock"
 	"ferrite/node"
 	"ferrite/persistence"
@@ -38,10 +39,10 @@ type Config struct {
 
 // Keeper gathers one conductor's evidence, and tells its actors how far the log can be trusted.
 type Keeper struct {
-	cfg   Config
-	wake  chan struct{}
-	awake atomic.Int64 // Unix nanoseconds at which Run was last known to be running
-	cache atomic.Pointer[decoded]
+	cfg    Config
+	wake   chan struct{}
+	awake  atomic.Int64 // Unix nanoseconds at which Run was last known to be running
+	record *fact.One[Record]
 
 	adding  sync.Mutex             // one change of pending at a time
 	pending atomic.Pointer[Record] // findings that are not committed yet; nil = none
@@ -49,15 +50,9 @@ type Keeper struct {
 	warned, noteFails bool // owned by Run
 }
 
-// decoded is the committed record of a revision.
-type decoded struct {
-	rev node.Rev
-	*Record
-}
-
 // NewKeeper returns a Keeper. Nothing is read or written until Judge.
 func NewKeeper(cfg Config) *Keeper {
-	k := &Keeper{cfg: cfg, wake: make(chan struct{}, 1)}
+	k := &Keeper{cfg: cfg, wake: make(chan struct{}, 1), record: recordIn(cfg.Store)}
 	k.awake.Store(wallclock.Now().UnixNano())
 	return k
 }
@@ -91,20 +86,12 @@ func (k *Keeper) PeerAhead(found string) {
 
 // current is the record with the pending findings. Those are read first, because they are dropped only after their commit.
 func (k *Keeper) current() *Record {
-	if news := k.pending.Load(); news != nil {
-		return k.committed().with(news)
+	news := k.pending.Load()
+	committed, _ := k.record.Get()
+	if news != nil {
+		return committed.with(news)
 	}
-	return k.committed()
-}
-
-func (k *Keeper) committed() *Record {
-	stored, _ := k.cfg.Store.Get(persistence.DoubtKey)
-	known := k.cache.Load()
-	if known == nil || known.rev != stored.Rev {
-		known = &decoded{stored.Rev, decode(stored)}
-		k.cache.Store(known)
-	}
-	return known.Record
+	return committed
 }
 
 // add makes findings count at once, and has Run commit them.
@@ -123,7 +110,11 @@ func (k *Keeper) flush(ctx context.Context) error {
 	ctx, cancel := context.WithTimeout(ctx, commitTimeout)
 	defer cancel()
 	for news := k.pending.Load(); news != nil; news = k.pending.Load() {
-		if err := update(ctx, k.cfg.Store, func(r *Record) *Record { return r.with(news) }); err != nil {
+		err := k.record.Update(ctx, func(r *Record, _ bool) (bool, error) {
+			*r = *r.with(news)
+			return true, nil
+		})
+		if err != nil {
 			return err
 		}
 		k.adding.Lock()

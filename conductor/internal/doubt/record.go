@@ -5,11 +5,10 @@ package doubt
 
 import (
 	"context"
-	"encoding/json"
-	"errors"
 	"slices"
 	"time"
 
+	"ferrite/internal/shared/fact"
 	"ferrite/node"
 	"ferrite/persistence"
 )
@@ -82,45 +81,19 @@ func (r Record) with(news *Record) *Record {
 
 // Read returns the record as the local replica has it.
 func Read(s persistence.Store) *Record {
-	stored, _ := s.Get(persistence.DoubtKey)
-	return decode(stored)
-}
-
-func decode(stored persistence.Record) *Record {
-	r := &Record{}
-	if b, ok := stored.Value.([]byte); ok {
-		_ = json.Unmarshal(b, r) // the store has verified the bytes, and a newer version only adds fields
-	}
+	r, _ := recordIn(s).Get()
 	return r
 }
 
-// update commits a change of the record. If change returns nil, nothing is written.
-func update(ctx context.Context, s persistence.Store, change func(*Record) *Record) error {
-	for { // a conflict brings the replica up to date
-		stored, _ := s.Get(persistence.DoubtKey)
-		next := change(decode(stored))
-		if next == nil {
-			return nil
-		}
-		b, err := json.Marshal(next)
-		if err != nil {
-			return err
-		}
-		key := persistence.DoubtKey
-		_, err = s.Commit(ctx, persistence.Tx{If: []persistence.Cond{{Key: key, Rev: stored.Rev}}, Put: []persistence.Put{{Key: key, Value: b}}})
-		if !errors.As(err, new(*persistence.Conflict)) || ctx.Err() != nil {
-			return err
-		}
-	}
+func recordIn(s persistence.Store) *fact.One[Record] {
+	return &fact.One[Record]{Store: s, Key: fact.Doubt.Key()}
 }
 
 // Lift ends the open doubt, if there is one. The revisions stay, because the nodes still have to be compared with their machines.
 func Lift(ctx context.Context, s persistence.Store, user string) error {
-	return update(ctx, s, func(r *Record) *Record {
-		if !r.Open() {
-			return nil
-		}
+	return recordIn(s).Update(ctx, func(r *Record, _ bool) (bool, error) {
+		wasOpen := r.Open()
 		r.Evidence, r.LiftedAt, r.LiftedBy = nil, time.Now().UTC(), user
-		return r
+		return wasOpen, nil
 	})
 }

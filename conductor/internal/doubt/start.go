@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"ferrite/internal/ctxtime"
+	"ferrite/internal/shared/fact"
 	"ferrite/persistence"
 )
 
@@ -43,11 +44,8 @@ func (k *Keeper) Judge(ctx context.Context, s Start) error {
 // hasStakes reports whether an outdated log could do harm: it has nodes, API tokens that may have been revoked, or persons who may
 // have been blocked.
 func (k *Keeper) hasStakes() bool {
-	found := k.cfg.Store.Len(persistence.KindNode) > 0
-	for _, prefix := range []string{persistence.APITokenPrefix, persistence.PersonPrefix} {
-		k.cfg.Store.Scan(persistence.KindSetting, prefix, func(persistence.Record) bool { found = true; return false })
-	}
-	return found
+	s := k.cfg.Store
+	return s.Len(persistence.KindNode) > 0 || fact.APITokens.Any(s) || fact.Persons.Any(s)
 }
 
 // weigh returns the findings of a start that no peer confirms.
@@ -101,7 +99,7 @@ func (k *Keeper) vouchedFor(ctx context.Context) bool {
 	}
 	ctx, cancel := context.WithTimeout(ctx, vouchWait)
 	defer cancel()
-	for k.tooLong(time.Since(k.committed().LastRan)) {
+	for k.tooLong(time.Since(Read(k.cfg.Store).LastRan)) {
 		if !ctxtime.Sleep(ctx, vouchPoll) {
 			return false
 		}

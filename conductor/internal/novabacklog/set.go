@@ -9,11 +9,10 @@ import (
 	"strings"
 	"sync"
 
+	"ferrite/internal/shared/fact"
 	"ferrite/node"
 	"ferrite/persistence"
 )
-
-const prefix = persistence.NovaBacklogPrefix
 
 // Set implements nova.Backlog.
 type Set struct {
@@ -22,15 +21,10 @@ type Set struct {
 	turns turns // owned by Take
 }
 
-func key(uuid string) persistence.Key {
-	return persistence.Key{Kind: persistence.KindSetting, ID: prefix + uuid}
-}
-
 func (s *Set) records() (all []persistence.Record) {
-	s.Store.Scan(persistence.KindSetting, prefix, func(r persistence.Record) bool {
+	for _, r := range fact.NovaBacklog.Records(s.Store) {
 		all = append(all, r)
-		return true
-	})
+	}
 	return all
 }
 
@@ -39,25 +33,18 @@ func (s *Set) Len() int { return len(s.records()) }
 
 // Has reports whether a node waits.
 func (s *Set) Has(uuid string) bool {
-	_, waits := s.Store.Get(key(uuid))
+	_, waits := s.Store.Get(fact.NovaBacklog.KeyOf(uuid))
 	return waits
 }
 
 // Empty reports whether no node waits.
-func (s *Set) Empty() bool {
-	empty := true
-	s.Store.Scan(persistence.KindSetting, prefix, func(persistence.Record) bool {
-		empty = false
-		return false
-	})
-	return empty
-}
+func (s *Set) Empty() bool { return !fact.NovaBacklog.Any(s.Store) }
 
 // Add stores nodes. One that already waits gets a new revision.
 func (s *Set) Add(ctx context.Context, nodes []string) error {
-	tx := persistence.Tx{If: []persistence.Cond{{Key: key("")}}} // an entry needs a condition, and this one holds
+	tx := persistence.Tx{If: []persistence.Cond{{Key: fact.NovaBacklog.KeyOf("")}}} // an entry needs a condition, and this one holds
 	for _, uuid := range slices.Compact(slices.Sorted(slices.Values(nodes))) {
-		tx.Put = append(tx.Put, persistence.Put{Key: key(uuid), Value: []byte("{}")})
+		tx.Put = append(tx.Put, persistence.Put{Key: fact.NovaBacklog.KeyOf(uuid), Value: []byte("{}")})
 	}
 
 	_, err := s.Store.Commit(ctx, tx)
@@ -72,7 +59,7 @@ func (s *Set) Take(ctx context.Context, limit int, send func([]*node.Node) error
 	errs := make([]error, len(taken))
 	var sending sync.WaitGroup
 	for i, r := range taken {
-		if n, exists := s.Store.Node(strings.TrimPrefix(r.ID, prefix)); exists {
+		if n, exists := s.Store.Node(strings.TrimPrefix(r.ID, persistence.NovaBacklogPrefix)); exists {
 			sending.Go(func() { errs[i] = send([]*node.Node{n}) })
 		}
 	}
@@ -87,17 +74,12 @@ func (s *Set) Take(ctx context.Context, limit int, send func([]*node.Node) error
 
 // remove deletes the records that have not been written again.
 func (s *Set) remove(ctx context.Context, sent []persistence.Record) error {
-	var tx persistence.Tx
-	for _, r := range sent {
-		if now, _ := s.Store.Get(r.Key); now.Rev == r.Rev {
-			tx.If = append(tx.If, persistence.Cond{Key: r.Key, Rev: r.Rev})
-			tx.Del = append(tx.Del, r.Key)
+	return fact.Commit(ctx, s.Store, func() (tx persistence.Tx, _ error) {
+		for _, r := range sent {
+			if now, _ := s.Store.Get(r.Key); now.Rev == r.Rev {
+				fact.Delete(&tx, r)
+			}
 		}
-	}
-	if len(tx.Del) == 0 {
-		return nil
-	}
-
-	_, err := s.Store.Commit(ctx, tx)
-	return err
+		return tx, nil
+	})
 }

@@ -8,6 +8,7 @@ import (
 	"slices"
 	"strings"
 
+	"ferrite/internal/shared/fact"
 	"ferrite/persistence"
 )
 
@@ -19,7 +20,7 @@ var (
 
 	// sendersKey lists the conductors whose settings name RabbitMQ, one on each line. The cursor lasts as long as there is one, so
 	// a conductor without the settings cannot discard what waits.
-	sendersKey = persistence.Key{Kind: persistence.KindSetting, ID: "rabbitmq_senders"}
+	sendersKey = fact.RabbitSenders.Key()
 )
 
 // Enter records that a conductor sends to RabbitMQ. If there is no cursor yet, one begins at the present.
@@ -56,8 +57,7 @@ func Leave(ctx context.Context, s persistence.Store, hasLeft func(conductor stri
 
 	tx := persistence.Tx{If: unchanged, Put: putSenders(names)}
 	if len(names) == 0 && hasCursor {
-		tx.If = append(tx.If, persistence.Cond{Key: cursorKey, Rev: cursor.Rev})
-		tx.Del = []persistence.Key{cursorKey}
+		fact.Delete(&tx, cursor)
 	}
 
 	_, err := s.Commit(ctx, tx)

@@ -12,6 +12,7 @@ import (
 	"math/rand/v2"
 	"time"
 
+	"ferrite/internal/shared/fact"
 	"ferrite/node"
 	"ferrite/node/flowplan"
 	"ferrite/node/gate"
@@ -34,7 +35,8 @@ type Limiter struct {
 	limit  int // 0 = off
 	store  persistence.Store
 	log    *slog.Logger
-	record *persistence.Setting
+	record *fact.One[Record]
+	turn   chan struct{} // held during a commit, so that only other conductors cause conflicts
 	plan   Planner
 }
 
@@ -43,7 +45,8 @@ type Planner func(*node.Node, node.SetProvision) flowplan.Plan
 
 // NewLimiter returns a Limiter that keeps its count in a store.
 func NewLimiter(store persistence.Store, limit int, plan Planner, log *slog.Logger) *Limiter {
-	return &Limiter{limit: limit, plan: plan, store: store, log: log, record: persistence.NewSetting(store, persistence.TeardownsKey)}
+	record := &fact.One[Record]{Store: store, Key: fact.Teardowns.Key()}
+	return &Limiter{limit: limit, plan: plan, store: store, log: log, record: record, turn: make(chan struct{}, 1)}
 }
 
 // Guard returns next behind the limit. The replica must be fresh when a request arrives (R2).

@@ -5,16 +5,14 @@ package apitoken
 
 import (
 	"context"
-	"encoding/json"
-	"errors"
 	"fmt"
 	"reflect"
 	"slices"
-	"sync"
 	"time"
 
 	"github.com/google/uuid"
 
+	"ferrite/internal/shared/fact"
 	"ferrite/internal/tokentext"
 	"ferrite/node"
 	"ferrite/persistence"
@@ -23,7 +21,6 @@ import (
 const (
 	maxTokens     = 10_000 // a record has at most 4 KB, and usually 400 bytes
 	maxPerCreator = 500
-	maxBatch      = 100 // records in one entry
 )
 
 // Store is what a Registry needs of the log.
@@ -35,62 +32,22 @@ type Store interface {
 
 // Registry reads and changes the tokens.
 type Registry struct {
-	store   Store
+	tokens  *fact.Many[Token]
 	lineage func() Lineage
-	decoded sync.Map // by name: *entry
 	uses    uses
-}
-
-// entry is a record as it was decoded.
-type entry struct {
-	rev   node.Rev
-	token *Token
 }
 
 // NewRegistry returns the registry in a store. It reads nothing yet.
 func NewRegistry(store Store, lineage func() Lineage) *Registry {
-	return &Registry{store: store, lineage: lineage, uses: uses{wake: make(chan struct{}, 1)}}
-}
-
-func keyOf(name string) persistence.Key {
-	return persistence.Key{Kind: persistence.KindSetting, ID: persistence.APITokenPrefix + name}
-}
-
-func (r *Registry) decode(stored persistence.Record) *entry {
-	name := stored.ID[len(persistence.APITokenPrefix):]
-	if known, ok := r.decoded.Load(name); ok && known.(*entry).rev == stored.Rev {
-		return known.(*entry)
-	}
-	e := &entry{stored.Rev, &Token{Name: name}}
-	value, _ := stored.Value.([]byte)
-	_ = json.Unmarshal(value, e.token) // the store has verified the bytes; a token without a digest matches no text
-	r.decoded.Store(name, e)
-	return e
+	tokens := &fact.Many[Token]{Store: store, Row: fact.APITokens}
+	return &Registry{tokens: tokens, lineage: lineage, uses: uses{wake: make(chan struct{}, 1)}}
 }
 
 // Find returns a token, or nil. The caller must not change it.
-func (r *Registry) Find(name string) *Token {
-	if stored, ok := r.store.Get(keyOf(name)); ok {
-		return r.decode(stored).token
-	}
-	return nil
-}
-
-func (r *Registry) entries() (all []*entry) {
-	r.store.Scan(persistence.KindSetting, persistence.APITokenPrefix, func(stored persistence.Record) bool {
-		all = append(all, r.decode(stored))
-		return true
-	})
-	return all
-}
+func (r *Registry) Find(name string) *Token { return r.tokens.Find(name) }
 
 // List returns the tokens by name. The caller must not change them.
-func (r *Registry) List() (all []*Token) {
-	for _, e := range r.entries() {
-		all = append(all, e.token)
-	}
-	return all
-}
+func (r *Registry) List() []*Token { return r.tokens.List() }
 
 // Unconfirmed reports whether a token may have been revoked in entries that the log has lost.
 func (r *Registry) Unconfirmed(t *Token) bool { return t.Lineage != r.lineage() }
@@ -102,10 +59,13 @@ func (r *Registry) Create(ctx context.Context, t Token) (*Token, string, error) 
 	}
 	text := tokentext.New(t.Name)
 	t.ID, t.Digest, t.Lineage, t.CreatedAt = uuid.NewString(), digestOf(text), r.lineage(), time.Now().UTC().Truncate(time.Second)
-	_, err := r.store.Commit(ctx, persistence.Tx{If: []persistence.Cond{{Key: keyOf(t.Name)}}, Put: []persistence.Put{put(&t)}})
-	if errors.As(err, new(*persistence.Conflict)) {
-		err = refuse(node.Exists, "A token named %s exists already: choose another name, or revoke that token first.", t.Name)
-	}
+	err := r.tokens.Update(ctx, t.Name, func(stored *Token, found bool) (bool, error) {
+		if found {
+			return false, refuse(node.Exists, "A token named %s exists already: choose another name, or revoke that token first.", t.Name)
+		}
+		*stored = t
+		return true, nil
+	})
 	if err != nil {
 		return nil, "", err
 	}
@@ -125,22 +85,22 @@ func checkRoom(all []*Token, creator Creator) error {
 
 // Revoke deletes a token, if it still exists.
 func (r *Registry) Revoke(ctx context.Context, t *Token) error {
-	return r.update(ctx, func(now *Token) change {
+	return r.tokens.Sweep(ctx, func(_ string, now *Token) fact.Verdict {
 		if now.ID == t.ID {
-			return remove
+			return fact.Remove
 		}
-		return keep
+		return fact.Keep
 	})
 }
 
 // Confirm lets a token work again after a restore, or after its creator was away.
 func (r *Registry) Confirm(ctx context.Context, t *Token) error {
-	return r.update(ctx, func(now *Token) change {
+	return r.tokens.Sweep(ctx, func(_ string, now *Token) fact.Verdict {
 		if now.ID != t.ID {
-			return keep
+			return fact.Keep
 		}
 		now.Lineage, now.OrphanedAt = r.lineage(), time.Time{}
-		return write
+		return fact.Write
 	})
 }
 
@@ -148,66 +108,16 @@ func (r *Registry) Confirm(ctx context.Context, t *Token) error {
 // the new sign-in says nothing.
 func (r *Registry) Renew(ctx context.Context, creator Creator, undecided ...string) error {
 	isUndecided := func(key string) bool { return slices.Contains(undecided, key) }
-	return r.update(ctx, func(t *Token) change {
+	return r.tokens.Sweep(ctx, func(_ string, t *Token) fact.Verdict {
 		if !t.Creator.Is(creator) || reflect.DeepEqual(t.Creator, creator) {
-			return keep
+			return fact.Keep
 		}
 		if slices.ContainsFunc(t.Creator.Person.Matched, isUndecided) {
-			return keep
+			return fact.Keep
 		}
 		t.Creator = creator
-		return write
+		return fact.Write
 	})
-}
-
-// change is what an update does with one record.
-type change int
-
-const (
-	keep change = iota
-	write
-	remove
-)
-
-// update commits what decide makes of a copy of each token. After a conflict it asks again about the tokens that are left.
-func (r *Registry) update(ctx context.Context, decide func(*Token) change) error {
-	for done := ""; ; {
-		tx, last := r.nextBatch(done, decide)
-		if len(tx.If) == 0 {
-			return nil
-		}
-		switch _, err := r.store.Commit(ctx, tx); {
-		case err == nil:
-			done = last
-		case !errors.As(err, new(*persistence.Conflict)) || ctx.Err() != nil: // a conflict brings the replica up to date
-			return err
-		}
-	}
-}
-
-// nextBatch returns the changes of the first tokens whose names follow after, and the last of these names.
-func (r *Registry) nextBatch(after string, decide func(*Token) change) (tx persistence.Tx, last string) {
-	for _, e := range r.entries() {
-		t := *e.token
-		if t.Name <= after || len(tx.If) == maxBatch {
-			continue
-		}
-		switch decide(&t) {
-		case keep:
-			continue
-		case write:
-			tx.Put = append(tx.Put, put(&t))
-		case remove:
-			tx.Del = append(tx.Del, keyOf(t.Name))
-		}
-		tx.If, last = append(tx.If, persistence.Cond{Key: keyOf(t.Name), Rev: e.rev}), t.Name
-	}
-	return tx, last
-}
-
-func put(t *Token) persistence.Put {
-	value, _ := json.Marshal(t) // its times are bounded, and the rest always encodes
-	return persistence.Put{Key: keyOf(t.Name), Value: value}
 }
 
 func refuse(k node.Kind, format string, args ...any) error {

@@ -16,6 +16,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"ferrite/httpapi/policy"
+	"ferrite/internal/shared/fact"
 	"ferrite/persistence/memory"
 )
 
@@ -118,7 +119,7 @@ func TestOneCreatorIsBoundedAndRenewedInBatches(t *testing.T) {
 
 		before := r.store.Applied()
 		require.NoError(r.t, r.Renew(r.t.Context(), Creator{Person: &policy.Person{Issuer: "i", Subject: "u-1", Name: "renewed"}}))
-		assert.EqualValues(r.t, maxPerCreator/maxBatch, r.store.Applied()-before)
+		assert.EqualValues(r.t, maxPerCreator/fact.MaxBatch, r.store.Applied()-before)
 		for _, token := range r.List() {
 			assert.Equal(r.t, token.Name != "z", token.Creator.Person.Name == "renewed", token.Name)
 		}

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"ferrite/internal/ctxtime"
+	"ferrite/internal/shared/fact"
 )
 
 const (
@@ -77,12 +78,12 @@ func (r *Registry) storeUses(ctx context.Context) error {
 	ctx, cancel := context.WithTimeout(ctx, commitTimeout)
 	defer cancel()
 	used := r.uses.take()
-	return r.update(ctx, func(t *Token) change {
+	return r.tokens.Sweep(ctx, func(_ string, t *Token) fact.Verdict {
 		if at, ok := used[t.ID]; ok && at.Sub(t.LastUsed) >= useResolution { // else another conductor was first
 			t.LastUsed = at
-			return write
+			return fact.Write
 		}
-		return keep
+		return fact.Keep
 	})
 }
 
@@ -91,25 +92,19 @@ func (r *Registry) storeUses(ctx context.Context) error {
 func (r *Registry) sweep(ctx context.Context, removed func(string) bool, missingBefore map[string]bool) (missing map[string]bool, err error) {
 	ctx, cancel := context.WithTimeout(ctx, commitTimeout)
 	defer cancel()
-	r.decoded.Range(func(name, _ any) bool {
-		if _, exists := r.store.Get(keyOf(name.(string))); !exists {
-			r.decoded.Delete(name)
-		}
-		return true
-	})
 	now, missing := time.Now().UTC(), map[string]bool{}
-	return missing, r.update(ctx, func(t *Token) change {
+	return missing, r.tokens.Sweep(ctx, func(_ string, t *Token) fact.Verdict {
 		user := t.Creator.User
 		if t.obsolete(now) {
-			return remove
+			return fact.Remove
 		}
 		if user == "" || !t.OrphanedAt.IsZero() || !removed(user) {
-			return keep
+			return fact.Keep
 		}
 		if missing[user] = true; !missingBefore[user] {
-			return keep
+			return fact.Keep
 		}
 		t.OrphanedAt = now
-		return write
+		return fact.Write
 	})
 }

@@ -80,7 +80,7 @@ func Basic(c BasicConfig) (_ *Strategy, err error) {
 	}
 	if c.Tokens != nil {
 		a.tokens = &APITokens{Registry: c.Tokens, basic: b, company: a.company, replica: c.Replica, log: c.Logger}
-		s.UserFiles = &userfiles.Registry{Cluster: c.Cluster, Files: a.files, Missing: a.tokens.missingCreators}
+		s.UserFiles = userfiles.NewRegistry(c.Cluster, a.files, a.tokens.missingCreators)
 		a.tokens.userFiles = s.UserFiles
 	}
 	s.APITokens, s.Company = a.tokens, a.company

@@ -13,14 +13,13 @@ import (
 	"strings"
 
 	"ferrite/deploy/instance"
+	"ferrite/internal/shared/fact"
 	"ferrite/node"
 	"ferrite/persistence"
 )
 
 // maxBytes keeps the catalog well inside one log entry. That is room for about 700 images.
 const maxBytes = 256 << 10
-
-var key = persistence.Key{Kind: persistence.KindSetting, ID: "images"}
 
 // Store is the part of the log that the catalog needs.
 type Store interface {
@@ -34,20 +33,18 @@ type Catalog struct{ Store Store }
 
 type byName = map[string]entry
 
-func (c Catalog) read() (all byName, _ node.Rev, err error) {
-	if all = (byName{}); c.Store == nil {
-		return all, 0, nil
+func (c Catalog) read() (byName, error) {
+	if c.Store == nil {
+		return nil, nil
 	}
-	record, _ := c.Store.Get(key)
-	if data, ok := record.Value.([]byte); ok {
-		err = json.Unmarshal(data, &all)
-	}
-	return all, record.Rev, err
+	record, _ := c.Store.Get(fact.Images.Key())
+	all, err := fact.Decode[byName](record)
+	return *all, err
 }
 
 // List returns the images, sorted by name.
 func (c Catalog) List() ([]instance.Image, error) {
-	all, _, err := c.read()
+	all, err := c.read()
 	var images []instance.Image
 	for _, name := range slices.Sorted(maps.Keys(all)) {
 		images = append(images, all[name].Image)
@@ -57,7 +54,7 @@ func (c Catalog) List() ([]instance.Image, error) {
 
 // Find returns the image with a name.
 func (c Catalog) Find(name string) (instance.Image, error) {
-	all, _, err := c.read()
+	all, err := c.read()
 	found, ok := all[name]
 	if err == nil && !ok {
 		err = instance.UnknownImage(name)
@@ -93,39 +90,26 @@ func (c Catalog) Delete(ctx context.Context, name string) error {
 
 // change repeats an edit until no other writer comes between, or ctx ends.
 func (c Catalog) change(ctx context.Context, edit func(byName) error) error {
-	for ctx.Err() == nil {
-		if err := c.try(ctx, edit); !errors.As(err, new(*persistence.Conflict)) {
-			return err
+	record := fact.One[byName]{Store: c.Store, Key: fact.Images.Key(), MaxBytes: maxBytes, Strict: true}
+	err := record.Update(ctx, func(all *byName, _ bool) (bool, error) {
+		if *all == nil {
+			*all = byName{}
 		}
-		if _, err := c.Store.ReadIndex(ctx); err != nil {
-			return err
+		if err := edit(*all); err != nil {
+			return false, err
 		}
-	}
-	return ctx.Err()
-}
 
-func (c Catalog) try(ctx context.Context, edit func(byName) error) error {
-	all, rev, err := c.read()
-	if err != nil {
-		return err
-	}
-	if err := edit(all); err != nil {
-		return err
-	}
-	data, err := json.Marshal(all)
-	if len(data) > maxBytes { // former checksums give way to images
-		for name, e := range all {
-			all[name] = entry{Image: e.Image}
+		data, err := json.Marshal(all)
+		if len(data) > maxBytes { // former checksums give way to images
+			for name, e := range *all {
+				(*all)[name] = entry{Image: e.Image}
+			}
 		}
-		data, err = json.Marshal(all)
-	}
-	if err != nil {
-		return err
-	}
-	if len(data) > maxBytes {
+		return true, err
+	})
+	if errors.Is(err, fact.ErrTooLarge) {
 		return refuse(node.Invalid, "The list of images is full at %d KiB: delete some.", maxBytes>>10)
 	}
-	_, err = c.Store.Commit(ctx, persistence.Tx{If: []persistence.Cond{{Key: key, Rev: rev}}, Put: []persistence.Put{{Key: key, Value: data}}})
 	return err
 }
 

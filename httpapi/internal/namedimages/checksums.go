@@ -53,7 +53,7 @@ func (c Catalog) Judge(info map[string]any) Standing {
 		return Agrees
 	}
 
-	all, _, _ := c.read() // a catalog that cannot be read says nothing about the file
+	all, _ := c.read() // a catalog that cannot be read says nothing about the file
 	switch sum := all[name].OtherChecksum(info); {
 	case sum == "":
 		return Agrees

@@ -12,13 +12,11 @@ import (
 
 	"ferrite/httpapi/internal/apitoken"
 	"ferrite/httpapi/policy"
+	"ferrite/internal/shared/fact"
 	"ferrite/node"
-	"ferrite/persistence"
 )
 
 const maxBlocksBytes = 256 << 10 // about a thousand blocks
-
-var blocksKey = persistence.Key{Kind: persistence.KindSetting, ID: "blocks"}
 
 // blockList is the record of the blocks. It exists even while there are none, so that a restore to that time is noticed.
 type blockList struct {
@@ -28,17 +26,15 @@ type blockList struct {
 
 // Blocks returns the blocks, the oldest first. The caller must not change them.
 func (r *Registry) Blocks() []policy.Block {
-	if list, _ := read[blockList](r, blocksKey); list != nil {
-		return list.Blocks
-	}
-	return nil
+	list, _ := r.blocks.Get()
+	return list.Blocks
 }
 
 // Unconfirmed reports whether blocks may have been in entries that the log has lost (L6). That is not known before the log is judged.
 func (r *Registry) Unconfirmed() bool {
-	list, _ := read[blockList](r, blocksKey)
+	list, found := r.blocks.Get()
 	now := r.lineage()
-	return list != nil && now != (apitoken.Lineage{}) && list.Lineage != now
+	return found && now != (apitoken.Lineage{}) && list.Lineage != now
 }
 
 // Held reports whether a person may have been blocked in such entries, and has not signed in since. rec may be nil.
@@ -48,12 +44,11 @@ func (r *Registry) Held(rec *Record) bool {
 
 // changeBlocks commits a change to a copy of the list.
 func (r *Registry) changeBlocks(ctx context.Context, change func(*blockList) error) error {
-	return update(ctx, r, blocksKey, maxBlocksBytes, func(old *blockList) (*blockList, error) {
-		next := &blockList{Lineage: r.lineage()}
-		if old != nil {
-			next = &blockList{Blocks: slices.Clone(old.Blocks), Lineage: old.Lineage}
+	return r.blocks.Update(ctx, func(list *blockList, found bool) (bool, error) {
+		if !found {
+			list.Lineage = r.lineage()
 		}
-		return next, change(next)
+		return true, change(list)
 	})
 }
 
@@ -68,7 +63,7 @@ func (r *Registry) Block(ctx context.Context, b policy.Block) error {
 		list.Blocks[i].Aliases = list.Blocks[i].Aliases.Plus(b.Aliases)
 		return nil
 	})
-	if errors.Is(err, errTooLarge) {
+	if errors.Is(err, fact.ErrTooLarge) {
 		return refuse(node.Conflict, `The list of blocks is full. Run "ferrite person unblock" for persons whom the issuer has removed, or use "blocked" in oidc.roles_file.`)
 	}
 	return err

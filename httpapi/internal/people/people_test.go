@@ -18,6 +18,7 @@ import (
 
 	"ferrite/httpapi/internal/apitoken"
 	"ferrite/httpapi/policy"
+	"ferrite/internal/shared/fact"
 	"ferrite/node"
 	"ferrite/persistence"
 	"ferrite/persistence/memory"
@@ -114,10 +115,10 @@ func TestRecordsAndBlocksAreBounded(t *testing.T) {
 		require.ErrorIs(t, g.r.Store(t.Context(), signIn("large", strings.Repeat("g", maxRecordBytes))), ErrNoRoom)
 		require.ErrorContains(t, g.r.Block(t.Context(), policy.Block{User: strings.Repeat("u", maxBlocksBytes)}), "is full")
 		fill := func(from, to int) {
-			for first := from; first < to; first += maxBatch {
-				tx := persistence.Tx{If: []persistence.Cond{{Key: keyOf(fmt.Sprint(first))}}}
-				for i := first; i < first+maxBatch; i++ {
-					tx.Put = append(tx.Put, persistence.Put{Key: keyOf(fmt.Sprint(i)), Value: []byte("{}")})
+			for first := from; first < to; first += fact.MaxBatch {
+				tx := persistence.Tx{If: []persistence.Cond{{Key: fact.Persons.KeyOf(nameOf(fmt.Sprint(first)))}}}
+				for i := first; i < first+fact.MaxBatch; i++ {
+					tx.Put = append(tx.Put, persistence.Put{Key: fact.Persons.KeyOf(nameOf(fmt.Sprint(i))), Value: []byte("{}")})
 				}
 				_, err := g.Commit(t.Context(), tx)
 				require.NoError(t, err)

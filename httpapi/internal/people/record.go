@@ -12,7 +12,7 @@ import (
 
 	"ferrite/httpapi/internal/apitoken"
 	"ferrite/httpapi/policy"
-	"ferrite/persistence"
+	"ferrite/internal/shared/fact"
 )
 
 const (
@@ -40,33 +40,17 @@ func (rec *Record) Person() *policy.Person {
 	return &policy.Person{Issuer: rec.Issuer, Subject: rec.Subject, Name: rec.Name, Aliases: rec.Aliases}
 }
 
-// keyOf uses a digest, because an ID may be long and have any character.
-func keyOf(id string) persistence.Key {
+// nameOf uses a digest, because an ID may be long and have any character.
+func nameOf(id string) string {
 	digest := sha256.Sum256([]byte(id))
-	return persistence.Key{Kind: persistence.KindSetting, ID: persistence.PersonPrefix + hex.EncodeToString(digest[:16])}
+	return hex.EncodeToString(digest[:16])
 }
 
 // Find returns the record of a policy.Person.ID, or nil. The caller must not change it.
-func (r *Registry) Find(id string) *Record {
-	rec, _ := read[Record](r, keyOf(id))
-	return rec
-}
-
-func (r *Registry) stored() (all []persistence.Record) {
-	r.store.Scan(persistence.KindSetting, persistence.PersonPrefix, func(stored persistence.Record) bool {
-		all = append(all, stored)
-		return true
-	})
-	return all
-}
+func (r *Registry) Find(id string) *Record { return r.persons.Find(nameOf(id)) }
 
 // List returns all records. The caller must not change them.
-func (r *Registry) List() (all []*Record) {
-	for _, stored := range r.stored() {
-		all = append(all, decode[Record](r, stored))
-	}
-	return all
-}
+func (r *Registry) List() []*Record { return r.persons.List() }
 
 // SignIn is a new statement of an issuer about a person.
 type SignIn struct {
@@ -84,18 +68,18 @@ func (r *Registry) Store(ctx context.Context, s SignIn) error {
 }
 
 func (r *Registry) write(ctx context.Context, s SignIn, late bool) error {
-	err := update(ctx, r, keyOf(s.Person().ID()), maxRecordBytes, func(old *Record) (*Record, error) {
-		next := s.Record
-		next.Lineage = r.lineage()
-		switch {
-		case old == nil:
-			return &next, r.checkRoom(s)
-		case late && !old.SignedIn.Before(next.SignedIn):
-			return nil, nil
+	err := r.persons.Update(ctx, nameOf(s.Person().ID()), func(rec *Record, found bool) (bool, error) {
+		old := *rec
+		*rec = s.Record
+		rec.Lineage = r.lineage()
+		if !found {
+			return true, r.checkRoom(s)
 		}
-		return next.after(old), nil
+
+		rec.inherit(&old)
+		return !late || old.SignedIn.Before(s.SignedIn), nil
 	})
-	if errors.Is(err, errTooLarge) {
+	if errors.Is(err, fact.ErrTooLarge) {
 		return ErrNoRoom
 	}
 	return err
@@ -108,19 +92,18 @@ func (r *Registry) checkRoom(s SignIn) error {
 	if !s.HasRole {
 		limit /= 2
 	}
-	if len(r.stored()) >= limit {
+	if len(r.List()) >= limit {
 		return ErrNoRoom
 	}
 	return nil
 }
 
-// after adds what stays true of the sign-in before.
-func (rec Record) after(old *Record) *Record {
+// inherit adds what stays true of the sign-in before.
+func (rec *Record) inherit(old *Record) {
 	rec.Aliases = rec.Aliases.With(old.Aliases)
 	rec.Claims = rec.Claims.After(old.Claims, old.SignedIn)
 	// The record rules only those sessions that are not newer, so a conductor with a slow clock must not turn it back.
 	if ahead := old.SignedIn.Sub(rec.SignedIn); ahead > 0 && ahead < maxSkew {
 		rec.SignedIn = old.SignedIn
 	}
-	return &rec
 }

@@ -13,7 +13,7 @@ import (
 	"time"
 
 	"ferrite/internal/ctxtime"
-	"ferrite/persistence"
+	"ferrite/internal/shared/fact"
 )
 
 const (
@@ -25,21 +25,16 @@ const (
 	keepEnded = 30 * 24 * time.Hour
 
 	maxLate       = 1000 // sign-ins that wait for a quorum
-	maxBatch      = 500  // records that one entry deletes
 	maxRulesBytes = 64 << 10
 )
-
-var rulesKey = persistence.Key{Kind: persistence.KindSetting, ID: "sign-in-rules"}
 
 // digests is the record of policy.Grants.Digest, by conductor.
 type digests map[string]string
 
 // Digests returns the digest of the rules that each conductor has reported last. The caller must not change them.
 func (r *Registry) Digests() map[string]string {
-	if all, _ := read[digests](r, rulesKey); all != nil {
-		return *all
-	}
-	return nil
+	all, _ := r.rules.Get()
+	return *all
 }
 
 // Upkeep is what Run needs of its conductor.
@@ -78,48 +73,37 @@ func (r *Registry) Run(ctx context.Context, u Upkeep) {
 }
 
 func (r *Registry) createBlocks(ctx context.Context) error {
-	if _, exists := r.store.Get(blocksKey); exists {
+	if _, exists := r.blocks.Get(); exists {
 		return nil
 	}
 	return r.changeBlocks(ctx, func(*blockList) error { return nil })
 }
 
 func (r *Registry) reportRules(ctx context.Context, u Upkeep) error {
-	return update(ctx, r, rulesKey, maxRulesBytes, func(old *digests) (*digests, error) {
-		own, next := u.Digest(), digests{}
-		if old != nil {
-			maps.Copy(next, *old)
-		}
-		if reported, ok := next[u.Self]; ok && reported == own {
-			return nil, nil
+	own := u.Digest()
+	if reported, ok := r.Digests()[u.Self]; ok && reported == own {
+		return nil
+	}
+
+	return r.rules.Update(ctx, func(all *digests, _ bool) (bool, error) {
+		if *all == nil {
+			*all = digests{}
 		}
 		registered := u.Conductors()
-		maps.DeleteFunc(next, func(name, _ string) bool { return !slices.Contains(registered, name) })
-		next[u.Self] = own
-		return &next, nil
+		maps.DeleteFunc(*all, func(name, _ string) bool { return !slices.Contains(registered, name) })
+		(*all)[u.Self] = own
+		return true, nil
 	})
 }
 
 // sweep deletes records whose sign-in was before a time. Blocks do not need them.
 func (r *Registry) sweep(ctx context.Context, before time.Time) error {
-	r.decoded.Range(func(key, _ any) bool {
-		if _, exists := r.store.Get(key.(persistence.Key)); !exists {
-			r.decoded.Delete(key)
+	return r.persons.Sweep(ctx, func(_ string, rec *Record) fact.Verdict {
+		if rec.SignedIn.Before(before) {
+			return fact.Remove
 		}
-		return true
+		return fact.Keep
 	})
-	var tx persistence.Tx
-	for _, stored := range r.stored() {
-		if len(tx.Del) < maxBatch && decode[Record](r, stored).SignedIn.Before(before) {
-			tx.If = append(tx.If, persistence.Cond{Key: stored.Key, Rev: stored.Rev})
-			tx.Del = append(tx.Del, stored.Key)
-		}
-	}
-	if len(tx.Del) == 0 {
-		return nil
-	}
-	_, err := r.store.Commit(ctx, tx)
-	return err
 }
 
 // lateSignIns are those that the log has not taken yet, the newest of each person.

@@ -4,22 +4,20 @@
 package userfiles
 
 import (
-	"bytes"
 	"context"
-	"encoding/json"
 	"errors"
 	"log/slog"
+	"reflect"
 	"slices"
 	"sync"
 	"time"
 
 	"ferrite/httpapi/internal/apitoken"
 	"ferrite/internal/ctxtime"
-	"ferrite/persistence"
+	"ferrite/internal/shared/fact"
 )
 
 const (
-	keyPrefix      = "user-files/"
 	reportInterval = 5 * time.Second
 	commitTimeout  = 10 * time.Second
 )
@@ -45,6 +43,7 @@ type Registry struct {
 	Files   func() []File
 	Missing func() []string // creators of API tokens whom this conductor's htpasswd_file lacks
 
+	reports   fact.Many[report]
 	mu        sync.Mutex           // guards awaySince
 	awaySince map[string]time.Time // by conductor, as far as this process has seen
 }
@@ -56,8 +55,9 @@ type witness struct {
 	report   report
 }
 
-func keyOf(conductor string) persistence.Key {
-	return persistence.Key{Kind: persistence.KindSetting, ID: keyPrefix + conductor}
+// NewRegistry returns the registry of a conductor. It reads nothing yet.
+func NewRegistry(c Cluster, files func() []File, missing func() []string) *Registry {
+	return &Registry{Cluster: c, Files: files, Missing: missing, reports: fact.Many[report]{Store: c.Store, Row: fact.UserFiles}}
 }
 
 func (r *Registry) others() (all []witness) {
@@ -70,13 +70,11 @@ func (r *Registry) others() (all []witness) {
 }
 
 func (r *Registry) hear(peer Peer) witness {
-	stored, _ := r.Store.Get(keyOf(peer.Name))
-	text, _ := stored.Value.([]byte)
-	var last report
-	if json.Unmarshal(text, &last) != nil || !last.Started.Equal(peer.Started) {
+	last := r.reports.Find(peer.Name)
+	if last == nil || !last.Started.Equal(peer.Started) {
 		return witness{Peer: peer}
 	}
-	return witness{Peer: peer, reported: true, report: last}
+	return witness{Peer: peer, reported: true, report: *last}
 }
 
 // Run keeps this conductor's report current until ctx ends. While nothing changes, it commits nothing.
@@ -103,9 +101,7 @@ func (r *Registry) round(ctx context.Context) error {
 func (r *Registry) write(ctx context.Context, peers []Peer) error {
 	self := slices.IndexFunc(peers, func(p Peer) bool { return p.Name == r.Self() })
 	hasReader := slices.ContainsFunc(peers, func(p Peer) bool { return p.Present && p.Name != r.Self() })
-	key := keyOf(r.Self())
-	stored, exists := r.Store.Get(key)
-	needed := hasReader || exists
+	needed := hasReader || r.reports.Find(r.Self()) != nil
 	if self < 0 || !needed {
 		return nil
 	}
@@ -114,33 +110,19 @@ func (r *Registry) write(ctx context.Context, peers []Peer) error {
 	for _, file := range r.Files() {
 		next.Files[file.Setting] = summarize(file, r.Keys())
 	}
-	text, _ := json.Marshal(next) // its time was decoded from JSON, and the rest always encodes
-	old, _ := stored.Value.([]byte)
-	if bytes.Equal(old, text) {
-		return nil
-	}
-
-	_, err := r.Store.Commit(ctx, persistence.Tx{
-		If:  []persistence.Cond{{Key: key, Rev: stored.Rev}},
-		Put: []persistence.Put{{Key: key, Value: text}},
+	return r.reports.Update(ctx, r.Self(), func(last *report, _ bool) (bool, error) {
+		same := last.Started.Equal(next.Started) && slices.Equal(last.Missing, next.Missing) && reflect.DeepEqual(last.Files, next.Files)
+		*last = next
+		return !same, nil
 	})
-	return err
 }
 
 // forgetRemoved deletes the reports of conductors that were evicted, or that a restore has left behind.
 func (r *Registry) forgetRemoved(ctx context.Context, peers []Peer) error {
-	var tx persistence.Tx
-	r.Store.Scan(persistence.KindSetting, keyPrefix, func(stored persistence.Record) bool {
-		if !slices.ContainsFunc(peers, func(p Peer) bool { return keyOf(p.Name) == stored.Key }) {
-			tx.If = append(tx.If, persistence.Cond{Key: stored.Key, Rev: stored.Rev})
-			tx.Del = append(tx.Del, stored.Key)
+	return r.reports.Sweep(ctx, func(name string, _ *report) fact.Verdict {
+		if slices.ContainsFunc(peers, func(p Peer) bool { return p.Name == name }) {
+			return fact.Keep
 		}
-		return true
+		return fact.Remove
 	})
-	if len(tx.Del) == 0 {
-		return nil
-	}
-
-	_, err := r.Store.Commit(ctx, tx)
-	return err
 }

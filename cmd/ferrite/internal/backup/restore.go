@@ -160,6 +160,11 @@ func restore(c *cobra.Command, file string, to restoreFlags) error {
 	if out.Events > 0 {
 		fmt.Fprintf(w, "%d earlier notifications are not sent again\n", out.Events)
 	}
+	if out.Unknown > 0 {
+		fmt.Fprintf(w, "kept %s that this release does not know; if a newer release made the backup, restore with that one\n",
+			prose.Count(out.Unknown, "record"))
+	}
+	fmt.Fprintln(w, "idempotency keys are forgotten, and power updates that Nova has missed are not sent")
 	if len(settings.Named(c)) == 0 {
 		fmt.Fprintln(w, "users, TLS and addresses are not in a backup: start the service, or add your --config to this command")
 	}
