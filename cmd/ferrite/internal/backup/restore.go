@@ -164,7 +164,6 @@ func restore(c *cobra.Command, file string, to restoreFlags) error {
 		fmt.Fprintf(w, "kept %s that this release does not know; if a newer release made the backup, restore with that one\n",
 			prose.Count(out.Unknown, "record"))
 	}
-	fmt.Fprintln(w, "idempotency keys are forgotten, and power updates that Nova has missed are not sent")
 	if len(settings.Named(c)) == 0 {
 		fmt.Fprintln(w, "users, TLS and addresses are not in a backup: start the service, or add your --config to this command")
 	}
@@ -174,6 +173,7 @@ func restore(c *cobra.Command, file string, to restoreFlags) error {
 	}
 	fmt.Fprintln(w, `API tokens may have been revoked since, so they do not work until an admin runs "ferrite token confirm"`)
 	fmt.Fprintln(w, `with a company sign-in, later blocks of persons are lost: repeat them, then run "ferrite person confirm"`)
+	fmt.Fprintln(w, "idempotency keys are forgotten, and power updates that Nova has missed are not sent")
 	fmt.Fprintln(w, "in a cluster, stop the other conductors before this one starts; they join again with empty data folders")
 	fmt.Fprintln(w, "the first reading of each machine corrects its record and switches nothing; an available node that is found running goes into maintenance")
 	if !to.protectAvailable {
