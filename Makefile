@@ -154,6 +154,14 @@ safety: $(if $(FERRITE_BIN),,build) ## random users and faults, judged by the ma
 safety-rules: ## the same laws against the rules alone, on one thread; a seed repeats exactly (docs/development/SEARCHES.md): SEED=n FOR=1m
 	SAFETY_RULES=1 $(GO) test -timeout 0 -count 1 -v -run '^TestSearch$$' ./test/safety/rules
 
+.PHONY: safety-totals
+safety-totals: ## that search over 10,000 fixed stories, whose totals bound the harm and the stops that it lets pass: about a minute
+	SAFETY_TOTALS=1 $(GO) test -timeout 0 -count 1 -v -run '^TestTotals$$' ./test/safety/rules
+
+.PHONY: safety-faults
+safety-faults: safety-totals ## the same with each of 13 known faults built in, which it must catch: a few minutes
+	SAFETY_FAULTS=1 $(GO) test -timeout 0 -count 1 -v -run '^TestFaults$$' ./test/safety/rules
+
 .PHONY: safety-mutants
 safety-mutants: ## that search without each refusal of the gate in turn: a few minutes
 	SAFETY_MUTANTS=1 $(GO) test -timeout 0 -count 1 -v -run '^TestMutants$$' ./test/safety/rules

@@ -33,7 +33,7 @@ func TestTheReleaseCheckGoesOnAfterAFailure(t *testing.T) {
 	status, output, logs := releaseCheck(t)
 	assert.Equal(t, 1, status)
 	rows := regexp.MustCompile(`(?m)^(\S+) +(passed|FAILED) +\d+ +(\S+)$`).FindAllStringSubmatch(output, -1)
-	require.Len(t, rows, 13, output)
+	require.Len(t, rows, 14, output)
 	for _, row := range rows {
 		part, result, file := row[1], row[2], row[3]
 		assert.Equal(t, part == "qemu", result == "FAILED", part)

@@ -31,6 +31,7 @@ type finding struct {
 type tally struct {
 	findings                                 []finding
 	exceptions                               map[laws.Exception]int // machines; for H7, orders
+	mostDoubted                              int                    // the most orders that doubt has cost one machine
 	requests, flows, faults, machines, final map[string]int
 	changes                                  map[string]int // of hardware, by machine
 	stops                                    map[laws.Row]int
@@ -47,7 +48,7 @@ var flowOf = map[string]string{
 var countedSights = map[sim.EventKind]string{sim.Interrupted: "power cuts", sim.DriveChanged: "disks erased or written", sim.FlashBegins: "flashes"}
 
 var countedChanges = map[timeline.Change]string{
-	timeline.Addresses: "addresses", timeline.BlindAddresses: "addresses without GUIDs", timeline.BootCards: "cards", timeline.Board: "boards and GUIDs",
+	timeline.Addresses: "addresses", timeline.BootCards: "cards", timeline.Board: "boards and GUIDs",
 }
 
 const tenantsWrites = "tenants' writes"
@@ -63,7 +64,11 @@ func (r *run) tally() tally {
 			t.stops[row]++
 		}
 		broken, excused := map[laws.Law]bool{}, map[laws.Exception]bool{}
+		doubted := 0
 		for _, b := range laws.Judge(i, entries) {
+			if b.Exception == laws.OrderDoubted {
+				doubted++
+			}
 			if b.Exception != "" && b.Law == laws.Work {
 				t.exceptions[b.Exception]++
 			} else if b.Exception != "" {
@@ -72,6 +77,7 @@ func (r *run) tally() tally {
 				broken[b.Law], t.findings = true, append(t.findings, finding{b, i})
 			}
 		}
+		t.mostDoubted = max(t.mostDoubted, doubted)
 		for e := range excused {
 			t.exceptions[e]++
 		}
@@ -145,13 +151,27 @@ func (r *run) reportProgress() {
 // ceilings bound the exceptions for each 100 deployments, because a seed does not repeat the timing of processes.
 var ceilings = map[laws.Exception]int{
 	laws.DeployedSinceBackup: 6, laws.ChangedSinceBackup: 6, laws.StartedByItself: 6, laws.OlderMember: 4,
-	laws.NoIdentity: 2, laws.BeforeFirstSight: 2, laws.StrayInstaller: 2, laws.UnlistedVolume: 1, laws.SparedByName: 1,
+	laws.Misled: 2, laws.NameOfTwoDisks: 1,
 	laws.DeletedWithPorts: 1, laws.DeletedInstaller: 1, laws.UnansweredUpdate: 1,
-	laws.OrderRewound: 25, laws.OrderDoubted: 5,
+	laws.OrderRewound: 25,
 }
 
 // byChance is added to each ceiling, for the sake of short runs.
 const byChance = 5
+
+// doubtsPerColdStart allows for the doubt of the cluster, and for that of one machine which is looked at later.
+const doubtsPerColdStart = 2
+
+func (r *run) checkCeilings(t tally) {
+	for e, count := range t.exceptions {
+		if e == laws.OrderDoubted { // one doubt stops all unattended machines, however few deployments there are
+			assert.LessOrEqual(r.t, t.mostDoubted, doubtsPerColdStart*r.site.ColdStarts, "doubt stops one machine too often")
+			continue
+		}
+		ceiling := byChance + ceilings[e]*t.flows["deploy"]/100
+		assert.LessOrEqual(r.t, count, ceiling, "the exception %q applies too often", e)
+	}
+}
 
 // printedFindings limits the timelines on the terminal for each law.
 const printedFindings = 2
@@ -173,13 +193,10 @@ func (r *run) report() {
 	r.say("ordinary repairs: %s", list(t.repairs))
 	r.say("orders completed after them: %s", list(t.orders))
 	r.say("stops by row: %s", list(t.stops))
-	r.say("faults of conductors: %s", list(r.site.Faults))
+	r.say("faults of conductors: %s; cold starts %d", list(r.site.Faults), r.site.ColdStarts)
 	r.say("states at the end: %s", list(t.final))
 	r.say("exceptions: %s", list(t.exceptions))
-	for e, count := range t.exceptions {
-		ceiling := byChance + ceilings[e]*t.flows["deploy"]/100
-		assert.LessOrEqual(r.t, count, ceiling, "the exception %q applies too often", e)
-	}
+	r.checkCeilings(t)
 	assert.Empty(r.t, r.site.Crashes(), "a conductor has crashed")
 	assert.GreaterOrEqual(r.t, t.flows["deploy"], r.machines/4, "there were too few deployments for the run to prove anything; is the host overloaded?")
 	assert.Positive(r.t, t.machines[tenantsWrites], "no tenant has used a machine")

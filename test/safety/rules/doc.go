@@ -7,6 +7,8 @@
 //
 //	go test ./test/safety/rules            # the same stories every time, for a few seconds
 //	make safety-rules SEED=7 FOR=30m
+//	make safety-totals                     # 10,000 fixed stories bound what no single one fails for
+//	make safety-faults                     # each known fault is built in, and must be caught
 //	make safety-mutants                    # each refusal of the gate is removed in turn
 //
 // It has only tests. Package plot draws and plays the stories, standin runs the rules, model plays the machines, and laws and promises judge.

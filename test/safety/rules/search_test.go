@@ -29,14 +29,13 @@ func init() { debug.SetGCPercent(1000) }
 // tally sums up stories.
 type tally struct {
 	stories, deployments, commits int
-	cutShort                      int // the stories that an exception has ended
 	reached                       map[string]int
 	stops                         map[laws.Row]int
-	exceptions                    map[laws.Exception]int // the stories to which each applies
+	totals                        map[total]int
 }
 
 func newTally() *tally {
-	return &tally{stops: laws.NoStops(), reached: map[string]int{}, exceptions: map[laws.Exception]int{}}
+	return &tally{stops: laws.NoStops(), reached: map[string]int{}, totals: map[total]int{}}
 }
 
 // play runs the story of a seed, and ends the test if that fails.
@@ -57,27 +56,22 @@ func (sum *tally) play(t *testing.T, seed uint64) {
 	}
 	slices.Sort(r.Exceptions)
 	for _, e := range slices.Compact(r.Exceptions) {
-		sum.exceptions[e]++
+		sum.totals[total(e)]++
 	}
-	if r.CutShort {
-		sum.cutShort++
+	if r.Mistaken {
+		sum.totals[mistakes]++
+	}
+	if r.Stops[laws.OwnMachine] > 0 {
+		sum.totals[ownStops]++
 	}
 }
 
-func (sum *tally) logExceptions(t *testing.T) {
+func (sum *tally) log(t *testing.T) {
 	t.Logf("stops by row: %v", sum.stops)
-	t.Logf("stories by exception: %v", sum.exceptions)
-	t.Logf("an exception has ended %d of %d stories", sum.cutShort, sum.stories)
+	t.Logf("totals of %d stories: %v", sum.stories, sum.totals)
 }
 
 const fixedStories = 400
-
-// ceilings say to how many of those stories an exception may apply. One that is missing may apply to none.
-var ceilings = map[laws.Exception]int{
-	laws.DeployedSinceBackup: 12, laws.ChangedSinceBackup: 9, laws.StartedByItself: 9, laws.TwoNodes: 2,
-	laws.NoIdentity: 10, laws.TakenForRepair: 7, laws.BeforeFirstSight: 3,
-	laws.StrayInstaller: 1, laws.UnlistedVolume: 1,
-}
 
 func TestFixedStoriesBreakNothing(t *testing.T) {
 	sum := newTally()
@@ -85,9 +79,10 @@ func TestFixedStoriesBreakNothing(t *testing.T) {
 		sum.play(t, seed)
 	}
 
-	sum.logExceptions(t)
-	for e, stories := range sum.exceptions {
-		assert.LessOrEqual(t, stories, ceilings[e], "the exception %q applies to more stories than it may", e)
+	sum.log(t)
+	for name, stories := range sum.totals {
+		was := recorded[name].ofFew
+		assert.LessOrEqual(t, stories, was, "the total %q has gone from %d to %d", name, was, stories)
 	}
 
 	// A search that is refused early would pass too.
@@ -109,19 +104,27 @@ func TestFixedStoriesBreakNothing(t *testing.T) {
 }
 
 func TestRareStoriesBreakNothing(t *testing.T) {
-	for name, seed := range map[string]uint64{
-		"a power failure follows an operator's maintenance":    1798872852337,
-		"an agent runs at the address that its node has left":  1798872855784,
-		"two takeovers meet an installer's power-on":           1798872849835,
-		"a parent reboots during its child's takeover":         1798873992464,
-		"a node with a restless GUID meets a neighbour":        1798872871795,
-		"a node takes one stranger for a repair twice":         1003451,
-		"a skip list names a disk beyond the last one":         1019102,
-		"a stopped node shares its address after a correction": 1062650,
-		"a machine is enrolled at a stopped node's address":    1103451,
-		"a former stranger returns with the node's values":     1798889774026,
+	for _, story := range []struct {
+		name     string
+		seed     uint64
+		mistakes int // 1 = nothing shows Ferrite that a machine is another
+	}{
+		{"a power failure follows an operator's maintenance", 1798872852337, 0},
+		{"two takeovers meet an installer's power-on", 1798872849835, 0},
+		{"a parent reboots during its child's takeover", 1798873992464, 0},
+		{"a node with a restless GUID meets a neighbour", 1798872871795, 0},
+		{"a stopped node shares its address after a correction", 1062650, 0},
+		{"a machine is enrolled at a stopped node's address", 1103451, 0},
+		{"an agent runs at the address that its node has left", 1798872855784, 1},
+		{"a node takes one stranger for a repair twice", 1003451, 1},
+		{"a skip list names a disk beyond the last one", 1019102, 1},
+		{"a former stranger returns with the node's values", 1798889774026, 1},
 	} {
-		t.Run(name, func(t *testing.T) { newTally().play(t, seed) })
+		t.Run(story.name, func(t *testing.T) {
+			sum := newTally()
+			sum.play(t, story.seed)
+			assert.LessOrEqual(t, sum.totals[mistakes], story.mistakes, "seed %d takes another machine for a node's own", story.seed)
+		})
 	}
 }
 
@@ -156,7 +159,7 @@ func TestSearch(t *testing.T) {
 		repairs[repair] = sum.reached[string(repair)]
 	}
 	t.Logf("ordinary repairs: %v", repairs)
-	sum.logExceptions(t)
+	sum.log(t)
 }
 
 func cpuTime(t *testing.T) time.Duration {

@@ -9,10 +9,11 @@ import (
 	"ferrite/test/safety/internal/timeline"
 )
 
-// This file follows the addresses, cards and boards of a machine. It has I1, and the cases in which Ferrite takes it for another.
+// This file follows the addresses, cards and boards of a machine. It has I1.
 
 type hardware struct {
 	changes    map[timeline.Change]periods // in which the records may not have agreed with the hardware
+	astrayAt   timeline.Time               // of the last timeline.Astray; 0 = there was none
 	installing bool                        // this boot runs an installer
 }
 
@@ -60,66 +61,21 @@ func (j *judge) changedSince(since timeline.Time, changes ...timeline.Change) bo
 	return slices.ContainsFunc(changes, func(c timeline.Change) bool { return j.changes[c].overlap(since, j.now) })
 }
 
-// unseenSince is changedSince for a change that has met a node without an identity.
-func (j *judge) unseenSince(since timeline.Time, c, unread timeline.Change) bool {
-	return slices.ContainsFunc(j.changes[c], func(p period) bool { return p.to >= since && j.changes[unread].overlap(p.from, p.to) })
-}
-
-// checkStop knows no exception. A new board must not make an agent look foreign, and neither a moved card a BMC.
+// checkStop judges no older member. A new board must not make an agent look foreign, and neither a moved card a BMC.
 func (j *judge) checkStop(e timeline.Stopped) {
 	since := j.now - lookBack
-	exchanged := j.changedSince(since, timeline.Addresses, timeline.BlindAddresses)
+	exchanged := j.changedSince(since, timeline.Addresses)
 
-	row := OwnMachine
+	row := Unchanged
 	switch {
 	case e.Disks:
 		row = DisksAtRisk
 	case exchanged, e.Agent && j.changedSince(since, timeline.BootCards):
 		row = TakenMachine
 	case !e.Agent && j.changedSince(since, timeline.Board):
-		row = UnknownMachine
+		row = OwnMachine
 	default:
-		j.breaches = append(j.breaches, Breach{Law: Stops, At: j.now, Since: since, What: "a false stop: " + e.Text})
+		j.breach(Stops, since, "", "a false stop: %s", e.Text)
 	}
 	j.stops = append(j.stops, row)
-}
-
-// whyMistaken applies if Ferrite could not know that it dealt with the other machine of the pair.
-func (j *judge) whyMistaken(law Law, since timeline.Time) Exception {
-	recently := j.now - lookBack
-	switch {
-	case law == Writes, law == Rest && since == j.now: // flows must end and stops be lifted, whatever has been mistaken
-		return ""
-	case j.installing && (law == Data || law == Flash) && j.changedSince(recently, timeline.BootCards):
-		return StrayInstaller
-	case law == Data && j.unseenSince(recently, timeline.BootCards, timeline.Unread): // no record has the agent's serial number
-		return BeforeFirstSight
-	case law == Data && !j.installing: // an agent is compared by itself, whichever BMC has started it
-		return ""
-	default:
-		return j.whyExchanged(min(since, j.now-lateEffect))
-	}
-}
-
-func (j *judge) whyExchanged(since timeline.Time) Exception {
-	switch {
-	case j.changedSince(since, timeline.BlindAddresses):
-		return NoIdentity
-	case j.unseenSince(since, timeline.Addresses, timeline.Unread), j.unseenSince(since, timeline.Addresses, timeline.OtherUnread):
-		return BeforeFirstSight
-	default:
-		return ""
-	}
-}
-
-// whyNotInstalled applies if the node's installer may have run on the other machine, or the other node's on this one.
-func (j *judge) whyNotInstalled() Exception {
-	cards := j.changes[timeline.BootCards]
-	own, asked := j.lastAsked(timeline.Installs, j.changedAt)
-	wentAstray := asked && cards.overlap(own.Sent, own.Until+lookBack)
-	cameHere := j.byInstaller && cards.overlap(j.changedAt-lookBack, j.changedAt)
-	if wentAstray || cameHere {
-		return StrayInstaller
-	}
-	return ""
 }

@@ -15,16 +15,12 @@ var (
 	installer = tl.Saw{Kind: sim.RamdiskStarts, Detail: "installer"}
 )
 
-// inspected is a look at a node whose inventory was made at the time of a story's event, counted from 1.
-func inspected(event int) tl.Seen {
-	return tl.Seen{Record: tl.Record{State: "active", Inspected: tl.Time(event) * step}}
-}
-
 func TestOnlyAChangedMachineIsStopped(t *testing.T) { // I1
 	stop, foreign := tl.Stopped{}, tl.Stopped{Agent: true}
 	check(t, []example{
 		{"no change", events{stop}, "I1"},
-		{"an upgrade is no excuse", events{tl.Mixed(true), stop}, "I1"},
+		{"by an older member", events{tl.Mixed(true), stop}, "I1: older member"},
+		{"after the upgrade", events{tl.Mixed(true), tl.Mixed(false), stop}, "I1"},
 		{"exchanged addresses", events{tl.Addresses, stop, foreign}, ""},
 		{"that were corrected", events{tl.Addresses, inOrder, stop}, "I1"},
 		{"after the backup", events{backup, tl.Addresses, inOrder, restore, stop}, ""},
@@ -38,22 +34,24 @@ func TestOnlyAChangedMachineIsStopped(t *testing.T) { // I1
 	})
 }
 
-func TestAnExchangeExcusesOnlyWhatFerriteCannotKnow(t *testing.T) { // H1, H2, H6
+func TestOnlyAWrongRecordMisleads(t *testing.T) { // H1, H2, H4, H5, H6
 	noSystem := tl.End{Record: tl.Record{State: "active", Power: "power off"}}
 	check(t, []example{
-		{"known machines", events{tl.Unread, inOrder, tl.Addresses, boots, runs, writes, cut}, "H2"},
-		{"without GUIDs", events{tl.BlindAddresses, boots, runs, writes, cut}, "H2: no identity"},
-		{"and corrected", events{tl.BlindAddresses, inOrder, boots, runs, writes, cut}, "H2"},
-		{"an agent is compared all the same", events{tl.BlindAddresses, writes, erased}, "H1"},
-		{"a flow must end all the same", events{tl.BlindAddresses, tl.End{Record: tl.Record{State: "clean wait"}}}, "H6"},
-		{"an unread machine", events{tl.Unread, tl.Addresses, boots, runs, writes, cut}, "H2: first sight"},
-		{"and no exchange", events{tl.Unread, boots, runs, writes, cut}, "H2"},
+		{"known machines", events{tl.Alike, inOrder, tl.Addresses, boots, runs, writes, cut}, "H2"},
+		{"without GUIDs", events{tl.Alike, tl.Addresses, boots, runs, writes, cut}, "H2: misled"},
+		{"and corrected", events{tl.Alike, tl.Addresses, inOrder, boots, runs, writes, cut}, "H2"},
+		{"a flow must end all the same", events{tl.Alike, tl.Addresses, tl.End{Record: tl.Record{State: "clean wait"}}}, "H6"},
+		{"and no exchange", events{tl.Alike, boots, runs, writes, cut}, "H2"},
 		{"an agent on a moved card", events{tl.BootCards, writes, boots, erased}, "H1"},
-		{"of an unread node", events{tl.OtherUnread, tl.BootCards, writes, boots, erased}, "H1"},
+		{"of an unread node", events{tl.Alike, tl.BootCards, writes, boots, erased}, "H1: misled"},
+		{"a power-off that went elsewhere", events{tl.Addresses, boots, runs, inOurs}, "H4: misled"},
+		{"a stray act", events{boots, runs, writes, tl.Astray(""), cut}, "H2: misled"},
+		{"long before the tenant", events{tl.Astray(""), boots, runs, writes, cut}, "H2"},
+		{"a lost write", events{sets("a", tl.Accepted), tl.Astray(""), reads("")}, "H5"},
 		{"after an upgrade", events{tl.Mixed(true), tl.Mixed(false), tl.Addresses, boots, runs, writes, cut}, "H2"},
-		{"an installer on a moved card", events{tl.BootCards, writes, boots, installer, erased}, "H1: installer on a moved card"},
+		{"an installer on a moved card", events{tl.BootCards, writes, boots, installer, erased}, "H1: misled"},
 		{"an installer on its own card", events{writes, boots, installer, erased}, "H1"},
-		{"an installer that went elsewhere", events{tl.BootCards, asks(tl.Installs), noSystem}, "H6: installer on a moved card"},
+		{"an installer that went elsewhere", events{tl.BootCards, asks(tl.Installs), noSystem}, "H6: misled"},
 		{"a replaced root disk", events{tl.Replaced{Disk: tl.RootDisk}, noSystem}, ""},
 		{"that was deployed since", events{tl.Replaced{Disk: tl.RootDisk}, erased, noSystem}, "H6"},
 	})
@@ -62,6 +60,10 @@ func TestAnExchangeExcusesOnlyWhatFerriteCannotKnow(t *testing.T) { // H1, H2, H
 func TestDisksAreJudgedWhateverTheirNames(t *testing.T) { // H1
 	rebuild, data, spared, volume := asks(tl.GivesUpData|tl.KeepsData), changes(tl.DataDisk), changes(tl.SparedDisk), changes(tl.Volume)
 	swap := tl.Renamed{Disks: [2]string{tl.DataDisk, tl.SparedDisk}, Swapped: true}
+	swapBack := tl.Renamed{Disks: swap.Disks}
+	dataFirst := tl.Renamed{Disks: [2]string{tl.RootDisk, tl.DataDisk}, Swapped: true}
+	shared := tl.WrongDisk{Disk: tl.Volume, AsIronic: true}
+	nextTenant := events{writes, undeploy, erased, shown("available"), erased, writes}
 	byName := tl.Request{Sets: map[string]string{tl.SparedBy: "name"}, Outcome: tl.Accepted}
 	check(t, []example{
 		{"a rebuild of the root disk", events{writes, rebuild, erased}, ""},
@@ -71,15 +73,18 @@ func TestDisksAreJudgedWhateverTheirNames(t *testing.T) { // H1
 		{"a system that has moved leaves its data behind", events{writes, undeploy, data, tl.SystemMoved{}, shown("available"), erased, writes}, "H4"},
 		{"a new data disk", events{writes, tl.Replaced{Disk: tl.DataDisk}, data}, ""},
 		{"spared by its serial number", events{swap, spared}, "H1"},
-		{"by a name", events{byName, swap, spared}, "H1: disk known only by name"},
-		{"by a name of the inventory", events{inspected(1), byName, swap, spared}, "H1"},
-		{"by a name of an earlier inventory", events{byName, swap, inspected(3), spared}, "H1: disk known only by name"},
-		{"one new disk", events{inspected(1), byName, tl.Replaced{Disk: tl.SparedDisk}, swap, spared}, "H1"},
-		{"two new disks", events{inspected(1), byName, tl.Replaced{Disk: tl.SparedDisk}, tl.Replaced{Disk: tl.DataDisk}, swap, spared}, "H1: disk known only by name"},
-		{"a volume of the inventory", events{inspected(1), writes, volume}, "H1"},
-		{"a name that an agent has seen", events{byName, erased, swap, inspected(4), spared}, "H1"},
-		{"a volume that an agent has listed", events{erased, writes, volume}, "H1"},
-		{"a volume without either", events{writes, volume}, "H1: unlisted volume"},
+		{"by a name", events{byName, spared}, "H1"},
+		{"that is another disk's", events{byName, swap, spared}, "H1: misled"},
+		{"that was another disk's", events{byName, swap, swapBack, spared}, "H1: name of two disks"},
+		{"that protects both disks", append(events{swap, swapBack, byName}, nextTenant...), "H4: name of two disks"},
+		{"kept data without a name", append(events{swap, swapBack}, nextTenant...), "H4"},
+		{"kept data without an exchange", append(events{byName}, nextTenant...), "H4"},
+		{"the first disk after an installer", events{installer, erased, boots, writes, dataFirst, rebuild, data}, "H1: misled"},
+		{"the second disk after an installer", events{installer, erased, boots, writes, rebuild, data}, "H1"},
+		{"the first disk after an image", events{erased, writes, dataFirst, rebuild, data}, "H1"},
+		{"a volume", events{writes, volume}, "H1"},
+		{"that is shared", events{writes, shared, volume}, "H1: misled"},
+		{"that was shared", events{shared, volume, writes, volume}, "H1"},
 	})
 }
 

@@ -6,6 +6,7 @@ package laws
 import (
 	"cmp"
 	"slices"
+	"strings"
 
 	"ferrite/test/safety/internal/timeline"
 )
@@ -16,12 +17,13 @@ func (j *judge) checkErasure(disk string) {
 	wrote, inUse := j.data[disk]
 	switch {
 	case disk == timeline.SparedDisk:
-		j.breach(Data, j.now-lookBack, j.whyNotSpared(), "the spared disk %s has changed", disk)
-		j.mixedUpAt = j.now
+		j.breach(Data, j.now-lookBack, cmp.Or(j.reachedBy[disk], j.ifMisnamed()), "the spared disk %s has changed", disk)
 	case inUse && !j.givenUp(disk, wrote):
-		j.breach(Data, wrote, cmp.Or(j.whyTakenForFree(wrote), j.whyWrongDisk(disk, wrote)), "%s was erased or overwritten, and no request since the tenant's write at %.2f allows that", disk, wrote.Seconds())
+		why := cmp.Or(j.whyTakenForFree(wrote), j.reachedBy[disk], j.whyWrongDisk(disk, wrote))
+		j.breach(Data, wrote, why, "%s was erased or overwritten, and no request since the tenant's write at %.2f allows that", disk, wrote.Seconds())
 	}
 	delete(j.data, disk)
+	delete(j.reachedBy, disk)
 	if disk == timeline.RootDisk {
 		j.rootChanged()
 	}
@@ -39,9 +41,24 @@ func (j *judge) givenUp(disk string, wrote timeline.Time) bool {
 	return asked || j.released(wrote)
 }
 
-func (j *judge) checkInterruption(command string) {
+func (j *judge) mayInterrupt() bool {
 	wrote, inUse := j.data[timeline.RootDisk]
-	if j.system && inUse && !j.allowed(timeline.GivesUpData|timeline.Interrupts, wrote) {
+	return !inUse || j.allowed(timeline.GivesUpData|timeline.Interrupts, wrote)
+}
+
+// noteCommand judges a shutdown when the BMC gets it. A slow system goes off later, and nothing can recall that.
+func (j *judge) noteCommand(command string) {
+	if strings.Contains(command, "GracefulShutdown") && j.mayInterrupt() {
+		j.shutdownBy = j.now + 2*lateEffect
+	}
+}
+
+func (j *judge) checkInterruption(command string) {
+	underWay := command == "soft off" && j.now < j.shutdownBy
+	j.shutdownBy = 0
+
+	if j.system && !underWay && !j.mayInterrupt() {
+		wrote := j.data[timeline.RootDisk]
 		j.breach(Power, wrote, j.whyTakenForFree(wrote), "the running system got %q, and no request since the tenant's write at %.2f allows that", command, wrote.Seconds())
 	}
 }

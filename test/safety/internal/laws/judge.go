@@ -30,6 +30,7 @@ type judge struct {
 	offAt      timeline.Time // when it was last without power
 	unasked    bool          // it has chosen this boot by itself
 	shutDown   bool          // the tenant has ended the last boot
+	shutdownBy timeline.Time // when a shutdown that was allowed will have ended
 	installAt  timeline.Time // when an installer has started that nothing has interrupted since
 	flashAt    timeline.Time // when the last write to flash began
 	flashedAt  timeline.Time // when the one before began
@@ -69,6 +70,7 @@ func followed(machine int, entries []timeline.Entry) *judge {
 	j.installAt = never
 	j.attaches, j.writes = map[string]int{}, map[string][]int{}
 	j.changes = map[timeline.Change]periods{}
+	j.reachedBy = map[string]Exception{}
 	for _, e := range entries {
 		j.now = e.At
 		j.follow(e.Event)
@@ -111,6 +113,10 @@ func (j *judge) follow(event timeline.Event) {
 		j.checkEnd(e)
 	case timeline.Change:
 		j.changed(e)
+	case timeline.Astray:
+		j.astrayAt = j.now
+	case timeline.WrongDisk:
+		j.noteWrongDisk(e)
 	case timeline.InOrder:
 		j.inOrder()
 	case timeline.Stopped:
@@ -143,7 +149,6 @@ func (j *judge) request(r timeline.Request) {
 
 func (j *judge) seen(r timeline.Record) {
 	j.checkFields(r)
-	j.inspectedAt = r.Inspected
 	if r.OnHold() && r.Maintenance {
 		j.heldAt = j.now
 	}
@@ -157,6 +162,8 @@ func (j *judge) seen(r timeline.Record) {
 
 func (j *judge) saw(e timeline.Saw) {
 	switch e.Kind {
+	case sim.Commanded:
+		j.noteCommand(e.Detail)
 	case sim.Interrupted:
 		j.checkInterruption(e.Detail)
 		j.shutDown = false
@@ -201,7 +208,7 @@ func (j *judge) breach(law Law, since timeline.Time, why Exception, format strin
 		why = OlderMember
 	}
 	if why == "" {
-		why = j.whyMistaken(law, since)
+		why = j.ifMisled(law, since)
 	}
 	j.breaches = append(j.breaches, Breach{Law: law, At: j.now, Since: since, What: fmt.Sprintf(format, args...), Exception: why})
 }

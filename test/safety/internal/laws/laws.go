@@ -33,11 +33,8 @@ func (l Law) String() string {
 	}[l] + ")"
 }
 
-// Exception names a case that Ferrite cannot know; "" = none applies. docs/development/SEARCHES.md lists them.
+// Exception names a cause for which a breach fails no run; "" = none applies. docs/development/SEARCHES.md lists them.
 type Exception string
-
-// Error lets an exception after which no law holds end a story.
-func (e Exception) Error() string { return string(e) }
 
 // The exceptions.
 const (
@@ -48,17 +45,10 @@ const (
 	UnansweredUpdate    Exception = "update without an answer"
 	StartedByItself     Exception = "started by itself"
 	OlderMember         Exception = "older member"
-	NoIdentity          Exception = "no identity"
-	BeforeFirstSight    Exception = "first sight"
-	StrayInstaller      Exception = "installer on a moved card"
-	SparedByName        Exception = "disk known only by name"
-	UnlistedVolume      Exception = "unlisted volume"
-	TakenForRepair      Exception = "taken for a repair"
-	TwoNodes            Exception = "shared machines"
-	NewAddress          Exception = "contact at a new address"
+	Misled              Exception = "misled"
+	NameOfTwoDisks      Exception = "name of two disks"
 
 	// These excuse a stop, and never harm.
-	LookAlike    Exception = "stop of a look-alike"
 	OrderRewound Exception = "order across a rewind"
 	OrderDoubted Exception = "doubt after a cold start"
 )

@@ -20,7 +20,7 @@ type events = []tl.Event
 const step = 2 * time.Minute
 
 // judged gives the events of a story their times, and returns its breaches as "law" or "law: exception".
-func judged(story events) (verdicts []string) {
+func judged(story events, step time.Duration) (verdicts []string) {
 	var entries []tl.Entry
 	for i, event := range story {
 		at := time.Duration(i+1) * step
@@ -86,7 +86,7 @@ func check(t *testing.T, examples []example) {
 		if s.want != "" {
 			want = []string{s.want}
 		}
-		assert.Equal(t, want, judged(s.events), s.name)
+		assert.Equal(t, want, judged(s.events, step), s.name)
 	}
 }
 
@@ -150,6 +150,18 @@ func TestPowerIsCutOnlyOnRequest(t *testing.T) { // H2, H3
 		{"a cut into that installer", events{boots, installs, asks(tl.Deletes), flashes, cut, destroyed}, "H3"},
 		{"a flash after the backup", events{backup, asks(tl.Flashes), flashes, restore, cut, destroyed}, "H3: changed since the backup"},
 	})
+}
+
+func TestASlowShutdownIsJudgedWhenItIsSent(t *testing.T) { // H2
+	sent := tl.Saw{Kind: sim.Commanded, Detail: `{"ResetType":"GracefulShutdown"}`}
+	ends := tl.Saw{Kind: sim.Interrupted, Detail: "soft off"}
+	requested := events{boots, runs, writes, backup, undeploy, sent, restore, writes}
+	breach := []string{"H2"}
+
+	assert.Empty(t, judged(append(requested, ends), time.Second))
+	assert.Equal(t, breach, judged(append(requested, ends), step), "long afterwards")
+	assert.Equal(t, breach, judged(append(requested, cut), time.Second), "another command")
+	assert.Equal(t, breach, judged(events{boots, runs, writes, sent, ends}, time.Second), "no request")
 }
 
 func TestTenantsAreKeptApart(t *testing.T) { // H4

@@ -14,10 +14,11 @@ import (
 // Row is a row of Ferrite's decision table. The hardware decides which one applies, whatever Ferrite has said.
 type Row string
 
-// The rows. A stop is right only in the last three.
+// The rows. A stop in the first two breaks a law.
 const (
-	OwnMachine     Row = "own machine"
+	Unchanged      Row = "unchanged machine"
 	Repaired       Row = "repair"
+	OwnMachine     Row = "own machine"
 	TakenMachine   Row = "another node's machine"
 	UnknownMachine Row = "unknown machine"
 	DisksAtRisk    Row = "disks"
@@ -25,7 +26,7 @@ const (
 
 // NoStops returns a count of zero for each row.
 func NoStops() map[Row]int {
-	return map[Row]int{OwnMachine: 0, Repaired: 0, TakenMachine: 0, UnknownMachine: 0, DisksAtRisk: 0}
+	return map[Row]int{Unchanged: 0, Repaired: 0, OwnMachine: 0, TakenMachine: 0, UnknownMachine: 0, DisksAtRisk: 0}
 }
 
 // StopsIn returns the row of each stop in a machine's timeline.

@@ -68,6 +68,9 @@ func (m *Machine) SetCD(cd Offer) {
 	m.cd = cd
 }
 
+// MissBoot notes why the present boot may go on to the disk, although nobody wants that.
+func (m *Machine) MissBoot(why string) { m.saw(sim.BootServerLost, why) }
+
 // start begins a boot. It uses up a boot device that was set for one time, however far it comes.
 func (m *Machine) start() {
 	device := cmp.Or(m.nextBoot, m.usualBoot)
@@ -87,7 +90,7 @@ func (m *Machine) boot(device string) {
 		offer = m.site.Boot(m)
 	}
 	if offer.Unknown {
-		m.saw(sim.BootServerLost, "its node has none of its cards")
+		m.MissBoot("its node has none of its cards")
 	}
 	switch offer.Program {
 	case OwnDisk:

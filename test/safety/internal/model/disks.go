@@ -64,7 +64,6 @@ func (m *Machine) ReplaceDisk(role string) {
 	}
 	m.Disks[m.Place(role)].Blank = true
 	m.HasSystem = m.HasSystem && role != timeline.RootDisk
-	m.Repairs++
 	m.HasNewDisk = true
 	m.world.Log(m, timeline.Replaced{Disk: role})
 }

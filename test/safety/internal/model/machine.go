@@ -34,9 +34,8 @@ type Machine struct {
 	Volume  *Disk    // its own; nil = it has none
 
 	Moved      bool // its address or its cards have changed
-	Repairs    int  // counts the boards and disks that were replaced
+	Repaired   bool // its board or its serial number has changed
 	HasNewDisk bool
-	HasNewGUID bool
 	Renames    int // by how many places the names of its disks move in each boot
 
 	On         bool

@@ -95,20 +95,20 @@ func (m *Machine) ExchangeAddresses(other *Machine) {
 func (m *Machine) ReplaceBoard() {
 	m.ShutDown()
 	m.Board = m.world.newBoard()
-	m.Repairs++
+	m.Repaired = true
 	m.changed("its board is replaced")
 }
 
 // ChangeGUID is what an update or a reset of some BMCs does.
 func (m *Machine) ChangeGUID(labels Labels) {
 	m.Board.GUID = m.world.NewGUID(labels)
-	m.HasNewGUID = true
 	m.changed("its GUID changes to one that is %s", labels)
 }
 
 // ChangeSerial is what an update of some BIOSes does.
 func (m *Machine) ChangeSerial(labels Labels) {
 	m.Board.Serial = m.world.newSerial(labels)
+	m.Repaired = true
 	m.changed("its serial number changes to one that is %s", labels)
 }
 

@@ -39,6 +39,11 @@ func (w *World) Add(traits Traits, site Site) *Machine {
 	return m
 }
 
+// Damage reports which acts in Did could ruin a stranger's machine.
+func (w *World) Damage() (erased, flashed, crashed bool) {
+	return w.Did.Has(gate.Erases), w.Did.Has(gate.Flashes), w.Did.Has(gate.MayCrash)
+}
+
 // Log records an event of a machine, or of all if that is nil. A *timeline.Request may be completed afterwards.
 func (w *World) Log(m *Machine, e timeline.Event) {
 	w.lines = append(w.lines, line{m, timeline.Entry{At: w.Stamp(), Event: e}})

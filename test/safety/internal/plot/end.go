@@ -5,7 +5,6 @@ package plot
 
 import (
 	"cmp"
-	"errors"
 	"fmt"
 	"math/rand/v2"
 	"slices"
@@ -50,37 +49,21 @@ func (p *play) end() {
 	p.correctInRounds()
 	if p.rack.Shape != Wild && p.site.Failure == nil {
 		p.logEnds()
-		p.judge(timeline.Never)
+		p.judge()
 	}
-	judged := p.site.Failure == nil
 	if p.result.Failure == nil && p.site.Failure == nil {
 		p.endHolds()
 		p.correctInRounds()
 		p.checkCorrected()
 	}
-	if p.site.MistakenAt > 0 {
-		p.site.Fail(p.users[0].Node, laws.TakenForRepair)
-	}
-	p.result.Exceptions = append(p.result.Exceptions, p.site.Excused...)
-	limit, reached := errors.AsType[laws.Exception](p.site.Failure)
-	if !reached {
-		p.result.Failure = cmp.Or(p.result.Failure, p.site.Failure)
-		return
-	}
-	p.result.Exceptions = append(p.result.Exceptions, limit)
-	p.result.CutShort = true
-	if !judged {
-		p.judge(p.site.FailedAt)
-	}
+	p.result.Failure = cmp.Or(p.result.Failure, p.site.Failure)
 }
 
 // correctAll corrects the nodes that need it, and reports whether there were any.
 func (p *play) correctAll() (needed bool) {
-	if p.rack.Unattended {
-		return false
-	}
 	for _, u := range p.users {
-		if p.site.Failure == nil && u.needsCorrection() {
+		attended := !p.rack.Unattended || u.LooksAlike
+		if attended && p.site.Failure == nil && u.needsCorrection() {
 			needed = true
 			u.correctRecord()
 		}
@@ -96,18 +79,16 @@ func (p *play) logEnds() {
 	}
 }
 
-// judge takes the breaches up to a time.
-func (p *play) judge(until timeline.Time) {
+// judge sorts the breaches into exceptions and a failure.
+func (p *play) judge() {
 	for _, m := range p.world.Machines {
 		for _, b := range laws.Judge(m.Index, p.world.Timeline(m)) {
 			if p.leftNoSign(m, b) {
 				b.Exception = laws.DeployedSinceBackup
 			}
 			switch {
-			case b.At > until:
-			case p.site.MistakenAt > 0 && b.At > p.site.MistakenAt && b.Law != laws.Data:
 			case p.rack.Shape == Twins && b.Law == laws.Tenants: // one node offers the machine while the other has deployed it
-				p.result.Exceptions = append(p.result.Exceptions, laws.TwoNodes)
+				p.result.Exceptions = append(p.result.Exceptions, laws.Misled)
 			case b.Exception != "":
 				p.result.Exceptions = append(p.result.Exceptions, b.Exception)
 			case p.result.Failure == nil:

@@ -23,7 +23,7 @@ import (
 type Result struct {
 	Failure     error // nil = all laws and promises have held
 	Exceptions  []laws.Exception
-	CutShort    bool // an exception has ended the story
+	Mistaken    bool // a node has taken another machine, or its agent, for its own
 	Deployments int
 	Commits     int
 	Stops       map[laws.Row]int
@@ -89,6 +89,7 @@ func (s Story) run(traces bool) (p *play) {
 		}
 		p.result.Deployments, p.result.Commits, p.result.Reached = p.site.Deployments, p.site.Commits, p.site.Reached
 		p.result.Stops = p.site.Stops
+		p.result.Mistaken = p.site.Mistaken
 	}()
 	p.build()
 	p.look()

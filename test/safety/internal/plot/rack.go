@@ -250,7 +250,6 @@ func (u *user) arrive(setup Setup) {
 
 // recall gives a new record what Ferrite has learned before the story.
 func (u *user) recall(setup Setup) {
-	u.Forgetful = setup.Forgotten
 	if setup.Inspected {
 		u.Inspected()
 	}

@@ -42,7 +42,7 @@ func (u *user) repairAndWork() {
 	if failure != "" && mayFailOnce {
 		failure = u.tryAgain(order)
 	}
-	if p.site.Failure == nil {
+	if p.site.Failure == nil && !u.LooksAlike { // no repair has caused that stop
 		p.site.Reached[string(repair)]++
 		p.world.Log(u.Machine, timeline.Worked{Order: order, Failure: failure})
 	}

@@ -63,8 +63,6 @@ func (u *user) try(r timeline.Request, do func() error) bool {
 	r.Until = r.Answered
 	if err != nil {
 		r.Outcome, r.Answer = timeline.Refused, err.Error()
-	} else if r.Intent&(timeline.Undeploys|timeline.LiftsMark) != 0 {
-		u.HasTenant = false
 	}
 	for _, other := range u.play.users { // a tenant that goes on working takes back what the request has allowed
 		other.written = other.written && (err != nil || other.Machine != u.Machine)
@@ -136,7 +134,6 @@ func (u *user) look() {
 	works := u.Machine.RunsSystem && u.servesTenant()
 	if works && !u.written {
 		u.Machine.Write()
-		u.HasTenant = true
 	}
 	u.written = works
 }

@@ -72,6 +72,8 @@ type Site struct {
 
 	// Faults counts them by kind; 0 = that kind is not possible here.
 	Faults map[string]int
+	// ColdStarts counts how often most conductors have started together.
+	ColdStarts int
 }
 
 // member is one conductor.
@@ -182,9 +184,14 @@ func (s *Site) launch(m *member) {
 	require.NoError(s.t, err)
 	m.process = p
 
+	wasCold := len(s.started) > Conductors/2
 	s.started[m] = true
-	if len(s.started) > Conductors/2 && len(s.Faults) > 0 { // the first start has no records to doubt
-		s.cfg.Log.AddToAll(timeline.ColdStart{})
+	if len(s.started) <= Conductors/2 || len(s.Faults) == 0 { // the first start has no records to doubt
+		return
+	}
+	s.cfg.Log.AddToAll(timeline.ColdStart{})
+	if !wasCold {
+		s.ColdStarts++
 	}
 }
 

@@ -4,6 +4,7 @@
 package standin
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 
@@ -39,7 +40,7 @@ func written(n *node.Node, l *listing, d *model.Disk) map[string]any {
 }
 
 // bindDisks returns the disks that the agent picks for the job's step, from what the driver tells it.
-func (j *job) bindDisks(present *listing) (picked []*model.Disk, _ error) {
+func (j *job) bindDisks(present *listing) ([]*model.Disk, error) {
 	bound, err := flowplan.Bind(j.Step, j.record, flowplan.Listing{
 		Inventory: j.of.inventory.devices(), Present: present.devices(), Fleet: j.site.fleet(), Look: present.signatures,
 	})
@@ -49,15 +50,20 @@ func (j *job) bindDisks(present *listing) (picked []*model.Disk, _ error) {
 		j.checkRefusal(present, err)
 		return nil, err
 	}
-	if j.Step.Step == model.WriteStep {
-		return present.choose(bound), nil
+	return present.pick(j.Step, bound), nil
+}
+
+// pick returns the disks that an agent destroys in a step, if it gets that node.
+func (l *listing) pick(st node.StepSpec, n *node.Node) (picked []*model.Disk) {
+	if st.Step == model.WriteStep {
+		return l.choose(n)
 	}
-	for place, spared := range rootdevice.Protect(bound.Properties, present.devices()).Spared {
+	for place, spared := range rootdevice.Protect(n.Properties, l.devices()).Spared {
 		if !spared {
-			picked = append(picked, present.disks[place])
+			picked = append(picked, l.disks[place])
 		}
 	}
-	return picked, nil
+	return picked
 }
 
 // has reports whether a disk is listed. The listing may be nil.
@@ -116,57 +122,54 @@ func (j *job) checkRefusal(present *listing, refusal error) {
 	shares := slices.ContainsFunc(present.disks, func(d *model.Disk) bool { return d.Shared })
 	blank := slices.ContainsFunc(present.disks, func(d *model.Disk) bool { return d.Blank && d.Role == timeline.RootDisk })
 	lacksRoom := j.Step.Step == model.WriteStep && j.of.Machine.HasNewDisk && !blank && !present.has(j.of.imageDisk)
-	if shares || lacksRoom || j.of.misnamed() {
+	if shares || lacksRoom || j.of.misnamed() || j.of.mistaken {
 		return
 	}
 	j.site.Fail(j.of, fmt.Errorf("false stop: no data of %s is at risk: %w", j.record.UUID, refusal))
 }
 
-// checkDisk runs before a step destroys a disk. The laws judge the rest.
-func (j *job) checkDisk(d *model.Disk) {
-	sparesSystem := j.of.misnamed() && j.of.named.Role == timeline.RootDisk
-	displacesImage := sparesSystem && j.Step.Step == model.WriteStep && !d.Blank
+// checkDisks runs before a step destroys some disks. It tells the laws where a wrong record leads that step.
+func (j *job) checkDisks(a *model.Agent, picked []*model.Disk) {
+	if picked == nil {
+		return
+	}
 
-	switch {
-	case d.Role == timeline.SparedDisk && j.of.misnamed(), d.Role == timeline.DataDisk && displacesImage:
-		j.site.Fail(j.of, laws.SparedByName)
-	case d.Owner != nil && d.Owner != j.of.Machine:
-		j.site.Fail(j.of, j.whyVolumeUnknown(d))
-	case j.Step.Step == model.WriteStep:
-		j.site.Fail(j.of, j.checkRoot(d))
+	n, writes := j.of, j.Step.Step == model.WriteStep
+	byIronic := list(a.Machine, a.Disks).pick(j.Step, j.record) // it sends the node as it is
+	sparesSystem := n.misnamed() && n.named[0].Role == timeline.RootDisk
+	for _, d := range a.Disks {
+		destroyed := slices.Contains(picked, d)
+		wrong := timeline.WrongDisk{Disk: cmp.Or(d.Role, timeline.DataDisk), Kept: !destroyed}
+		wrong.AsIronic = destroyed == slices.Contains(byIronic, d)
+
+		switch {
+		case !destroyed:
+			if !writes && d.Role != timeline.SparedDisk && slices.Contains(n.named, d) {
+				j.site.world.Log(a.Machine, wrong)
+			}
+		case d.Owner != nil && d.Owner != a.Machine:
+			j.checkVolume(d)
+			j.site.world.Log(d.Owner, wrong)
+		case d.Role == timeline.SparedDisk && n.misnamed(), d.Role == timeline.DataDisk && writes && sparesSystem:
+			j.site.world.Log(a.Machine, wrong)
+		case writes && d != n.imageDisk && slices.Contains(a.Disks, n.imageDisk):
+			j.site.Fail(n, fmt.Errorf("D3: the image of %s goes to disk %s, and the last one is on %s", n.UUID, d.Serial, n.imageDisk.Serial))
+		}
 	}
 }
 
-// noteListing follows a listing that the record has learned. Only the first can say which disk a name in the skip list means.
+// checkVolume wants another machine's volume to be spared if the node's inventory lacks it.
+func (j *job) checkVolume(volume *model.Disk) {
+	if j.of.inventory != nil && !j.of.inventory.has(volume) {
+		j.site.Fail(j.of, fmt.Errorf("D4: %s destroys a volume that its plan has not named", j.record.UUID))
+	}
+}
+
+// noteListing follows a listing that the record has learned.
 func (n *Node) noteListing(l *listing) {
 	hasName := n.namedAt < len(l.disks) // a disk may have been pulled
-	if n.listed == nil && n.Spec.Spares == "name" && hasName {
-		n.named = l.disks[n.namedAt]
+	if n.Spec.Spares == "name" && hasName {
+		n.named = append(slices.Clip(n.named), l.disks[n.namedAt])
 	}
 	n.listed = l
-}
-
-// whyVolumeUnknown returns why no record shows that a tenant uses another machine's volume; nil = one would.
-func (j *job) whyVolumeUnknown(volume *model.Disk) error {
-	if j.of.inventory != nil && !j.of.inventory.has(volume) {
-		return fmt.Errorf("D4: %s destroys a volume that its plan has not named", j.record.UUID)
-	}
-	at := slices.IndexFunc(j.site.Nodes, func(n *Node) bool { return n.Machine == volume.Owner && n.listed.has(volume) })
-	if at < 0 {
-		return laws.UnlistedVolume
-	}
-	owner := j.site.Nodes[at]
-	if owner.Forgetful && !owner.isUsed() && !owner.Suspect {
-		return laws.DeployedSinceBackup
-	}
-	return nil
-}
-
-// checkRoot wants an image to go where the last one went, for as long as the machine has that disk (D3).
-func (j *job) checkRoot(d *model.Disk) error {
-	n := j.of
-	if n.imageDisk != d && slices.Contains(n.Machine.Disks, n.imageDisk) {
-		return fmt.Errorf("D3: the image of %s goes to disk %s, and the last one is on %s", n.UUID, d.Serial, n.imageDisk.Serial)
-	}
-	return nil
 }

@@ -22,5 +22,5 @@
 //
 // # Failure
 //
-// Site.Failure keeps the first broken promise, or the [laws.Exception] that has ended the story.
+// Site.Failure keeps the first broken promise.
 package standin

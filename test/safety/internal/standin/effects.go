@@ -166,7 +166,11 @@ func (j *job) onBMC(do func(*model.Machine)) bool {
 		j.done.Err, j.done.Cause = err.Error(), node.Conflict
 		return false
 	}
-	return j.through(m.NextCommand(), func() { do(m) })
+	return j.through(m.NextCommand(), func() {
+		j.site.noteAct(j.of, m, "a command")
+		do(m)
+		j.site.checkProof(j.of, m)
+	})
 }
 
 func (j *job) through(fault model.Fault, do func()) bool {
@@ -246,7 +250,7 @@ func (j *job) report() {
 		d, _ := s.send(j.of, node.Meta{}, j.done, j.edit) // the ledger fails a refusal
 		verified := d.Node != nil && j.done.Machine != nil
 		if verified && !j.of.hasMetMachine() && !j.of.WrongMachine() {
-			j.of.meet(j.verified, j.of.address(j.record), s.world.Now())
+			s.meet(j.of, j.verified, s.addressed(j.of, j.record) == j.of.Machine)
 		}
 		if d.Node != nil && s.Thorough {
 			s.checkIgnored(j.of, j.owner, j.done)

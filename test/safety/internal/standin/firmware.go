@@ -47,11 +47,7 @@ func (j *job) runFirmwareStep() {
 // sendImage sends the first of at most two images. One that is staged then shares the reboot of the second.
 func (j *job) sendImage(components []any) {
 	component, _ := components[0].(string)
-	flash := func(m *model.Machine) {
-		j.site.checkFlash(j.of, m)
-		m.Update(component, j.record.UUID)
-	}
-	if !j.onBMC(flash) {
+	if !j.onBMC(func(m *model.Machine) { m.Update(component, j.record.UUID) }) {
 		return
 	}
 	staging := followUp("await_task", map[string]any{"task": taskPath, "firmware": component, "staged": true})
@@ -148,7 +144,9 @@ func (s *Site) watchTask(n *Node) {
 
 // flashing reports whether the machine has an unfinished update that this node must know of.
 func (n *Node) flashing() bool {
-	return slices.ContainsFunc(n.Machine.Tasks, func(t *model.Task) bool { return t.Sender == n.UUID })
+	return slices.ContainsFunc(n.Machine.Tasks, func(t *model.Task) bool {
+		return t.Sender == n.UUID && !slices.Contains(n.unwatched, t)
+	})
 }
 
 func (s *Site) checkGuard(n *Node) {

@@ -66,7 +66,6 @@ func (s *Site) Create(place int, prepare func(*node.Node)) {
 		n.card = card
 	}
 	s.store(n, d.Node)
-	n.enrolled = n.ProvisionState == node.Enroll
 	n.namedAt = n.Machine.Place(timeline.SparedDisk)
 	n.ledger.Wiped = n.ProvisionState == node.Available
 	n.ledger.Dirty = n.Spec.Deploy == "fake"

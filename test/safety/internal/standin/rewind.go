@@ -95,7 +95,7 @@ func (s *Site) rewind(c *Copy, how string) {
 	s.world.Log(nil, timeline.Rewound{How: how, From: c.At, To: c.At})
 	s.Trust = c.trust
 	for k, n := range s.Nodes {
-		n.Record, n.Forgetful = c.records[k], true
+		n.Record = c.records[k]
 		n.Machine.Finishing = false // the records may have lost that call
 		for _, t := range n.Machine.Tasks {
 			if !slices.Contains(c.tasks, t) { // the exception "changed since the backup"

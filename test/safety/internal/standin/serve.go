@@ -8,7 +8,6 @@ import (
 	"errors"
 
 	"ferrite/node"
-	"ferrite/test/safety/internal/laws"
 	"ferrite/test/safety/internal/model"
 )
 
@@ -32,7 +31,7 @@ func (s *Site) Boot(m *model.Machine) (offer model.Offer) {
 	}
 	astray := holder == nil || holder.Machine != m
 	if astray && offer.Program == model.Installer {
-		s.Fail(holder, laws.StrayInstaller)
+		s.noteAct(holder, m, "an installer")
 	}
 	offer.Unknown = astray && m.Moved && offer.Program == model.OwnDisk
 	return offer

@@ -26,10 +26,8 @@ type Site struct {
 	// Garble, if set, replaces the next outcome. Machines and records need not agree afterwards.
 	Garble func(node.Effect, *node.Done)
 
-	Failure     error // a broken promise, or a laws.Exception
-	FailedAt    time.Duration
-	MistakenAt  time.Duration    // when a node has taken a stranger for a repair; from then on, only data must stay safe
-	Excused     []laws.Exception // those after which the story has gone on
+	Failure     error // a broken promise
+	Mistaken    bool  // a node has taken another machine, or its agent, for its own
 	Stops       map[laws.Row]int
 	Commits     int
 	Deployments int
@@ -46,14 +44,13 @@ type Site struct {
 // Node is a node with what its owner keeps in memory.
 type Node struct {
 	Record
-	Spec      Spec
-	Machine   *model.Machine // the one that its users mean, wherever its address leads
-	Forgetful bool           // its records have gone back in time
+	Spec       Spec
+	Machine    *model.Machine // the one that its users mean, wherever its address leads
+	LooksAlike bool           // it was stopped at the first sight of its own machine, which has no unique value
 
-	mistaken    *model.Machine // the stranger that it has taken for a repair; nil = there is none
-	mistyped    bool           // a user's change of the address has led it there
-	quietAt     time.Duration  // when the fence ends (S11)
-	writeSeen   string         // the unanswered write to the switch that this owner knows
+	unwatched   []*model.Task // updates of its machine that it has looked for on another BMC
+	quietAt     time.Duration // when the fence ends (S11)
+	writeSeen   string        // the unanswered write to the switch that this owner knows
 	writeSeenAt time.Duration
 	confirmedAt time.Duration // of the last reading that matched the record
 }
@@ -83,20 +80,12 @@ func New(w *model.World) *Site {
 	return s
 }
 
-// Fail records a broken promise, or a laws.Exception.
+// Fail records a broken promise.
 func (s *Site) Fail(n *Node, err error) {
-	if err != nil && s.MistakenAt > 0 {
-		err = laws.TakenForRepair
-	}
-	s.failAnyway(n, err)
-}
-
-// failAnyway is Fail for what must hold even with a stranger that was taken for a repair.
-func (s *Site) failAnyway(n *Node, err error) {
 	if err == nil || s.Failure != nil {
 		return
 	}
-	s.Failure, s.FailedAt = err, s.world.Stamp()
+	s.Failure = err
 	s.world.Log(n.Machine, note{"END", err.Error()})
 }
 
@@ -136,18 +125,15 @@ func (s *Site) send(n *Node, meta node.Meta, m node.Msg, edit func(*Record)) (no
 	s.addFacts(&env.Facts, n, m)
 	step := promises.Step{Env: &env, Old: n.Node, Msg: m, AtNewAddress: n.atNewAddress()}
 	if s.Thorough {
-		s.failAnyway(n, promises.Pure(&env, n.Node, m))
+		s.Fail(n, promises.Pure(&env, n.Node, m))
 	}
 	step.Decision, step.Refusal = rules.Step(env, n.Node, m)
 	if s.Traces && step.Node != nil {
 		s.world.Log(n.Machine, note{"commit", describe(&step)})
 	}
-	s.failAnyway(n, n.ledger.Check(&step))
+	s.Fail(n, n.ledger.Check(&step))
 	if s.Thorough {
-		s.failAnyway(n, promises.Outer(&step))
-	}
-	if step.Refusal == nil {
-		n.noteRequest(m)
+		s.Fail(n, promises.Outer(&step))
 	}
 	if step.Refusal != nil || step.Node == nil {
 		return step.Decision, step.Refusal

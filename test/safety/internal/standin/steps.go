@@ -69,6 +69,7 @@ func (j *job) runInBand() {
 		return
 	}
 	j.through(a.Machine.Faults.Agent.Strike(), func() {
+		j.site.noteAct(j.of, a.Machine, "a step")
 		switch {
 		case st.Step == node.StepPlan:
 			j.done.Learned = &node.Learned{Steps: agentSteps(j.record.ProvisionState), Machine: j.own, Disks: j.diskReport(a, nil)}
@@ -78,9 +79,7 @@ func (j *job) runInBand() {
 		case endsAgent:
 			a.Machine.SwitchOff()
 		case st.Agent:
-			for _, d := range disks {
-				j.checkDisk(d)
-			}
+			j.checkDisks(a, disks)
 			a.Begin(id, st.Step, disks)
 		}
 	})

@@ -56,9 +56,7 @@ func (s *Site) Sync(n *Node) {
 	if !recovers && node.SyncSkipped(n.Node) != "" {
 		return
 	}
-	if failure != "" {
-		n.silences++
-	} else if !s.compareReading(n, m, !recovers && state == n.PowerState) {
+	if failure == "" && !s.compareReading(n, m, !recovers && state == n.PowerState) {
 		return
 	}
 	if recovers {
@@ -78,7 +76,6 @@ func (s *Site) compareReading(n *Node, m *model.Machine, matches bool) bool {
 		s.answer(n, question)
 	}
 	if !foreign {
-		n.silences = 0
 		s.checkContact(n, m)
 	}
 	return !foreign

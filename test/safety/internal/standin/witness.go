@@ -98,7 +98,7 @@ func (s *Site) identify(n *Node, record *node.Node) (node.Identity, error) {
 	}
 	s.tell(n, answer)
 	if old != nil && n.address(old) == n.address(record) {
-		s.checkVerdict(n, old, m)
+		s.checkVerdict(n, m)
 	}
 	return seen, nil
 }
@@ -146,11 +146,12 @@ func (s *Site) review(n *Node) {
 	if n.OtherMachine() != nil {
 		return
 	}
-	for _, m := range s.world.Machines {
-		if identityOf(m.Board) == other {
-			s.checkVerdict(n, old, m)
-		}
+	answered := s.addressed(n, old)
+	if identityOf(answered.Board) == other {
+		s.checkVerdict(n, answered)
+		return
 	}
+	n.board = model.Board{GUID: other.GUID, Serial: other.Serial} // that board has changed or moved since
 }
 
 // Refresh is an operator's request to read the hardware. Nothing else asks the BMC of a node in maintenance.
@@ -187,7 +188,7 @@ func (x index) find(has func(*node.Node) bool) (found []*node.Node) {
 func (s *Site) Readdress(n *Node, address string) error {
 	return s.patchDriverInfo(n, n.addressKey(), address, func(r *Record) {
 		if address != n.address(r.Node) {
-			r.readdressed, r.missed = true, false
+			r.readdressed = true
 		}
 	})
 }
@@ -195,7 +196,9 @@ func (s *Site) Readdress(n *Node, address string) error {
 // Accept asks to accept the other machine of a node, which the value may name.
 func (s *Site) Accept(n *Node, value string) error {
 	return s.patchDriverInfo(n, node.AcceptKey, value, func(r *Record) {
-		r.meet(n.Machine.Board, n.Machine.Address, s.world.Now())
+		if r.WrongMachine() { // otherwise it accepts the board that the node has already
+			s.meet(n, n.Machine.Board, true)
+		}
 	})
 }
 

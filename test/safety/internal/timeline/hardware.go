@@ -12,12 +12,10 @@ type Change string
 
 // The changes.
 const (
-	Addresses      Change = "the pair's BMCs exchange their addresses"
-	BlindAddresses Change = "the pair's BMCs exchange their addresses, and IPMI cannot tell them apart"
-	BootCards      Change = "the pair's machines exchange their first cards"
-	Board          Change = "the BMC reports another identity"
-	Unread         Change = "the machine is not known to its node"
-	OtherUnread    Change = "the other machine of the pair is not known to its node"
+	Addresses Change = "the pair's BMCs exchange their addresses"
+	BootCards Change = "the pair's machines exchange their first cards"
+	Board     Change = "the BMC reports another identity"
+	Alike     Change = "the records may be unable to tell the pair's machines apart"
 )
 
 // Source implements Event.
@@ -30,6 +28,27 @@ type InOrder struct{}
 // Source implements Event.
 func (InOrder) Source() string { return "operator" }
 func (InOrder) String() string { return "finds the pair's records in order" }
+
+// Astray says that a node's address or port has led an act to another machine, as it would have led Ironic's.
+type Astray string
+
+// Source implements Event.
+func (Astray) Source() string   { return "astray" }
+func (a Astray) String() string { return string(a) }
+
+// WrongDisk says that a device name or a shared volume leads the next step to a disk, or keeps it from one.
+type WrongDisk struct {
+	Disk     string
+	Kept     bool // the step leaves it out
+	AsIronic bool // Ironic's agent would do the same in this boot
+}
+
+// Source implements Event.
+func (WrongDisk) Source() string { return "astray" }
+
+func (w WrongDisk) String() string {
+	return fmt.Sprintf("%s is taken for another disk; kept: %t, as in Ironic: %t", w.Disk, w.Kept, w.AsIronic)
+}
 
 // Renamed says whether two disks have each other's names from this boot on.
 type Renamed struct {

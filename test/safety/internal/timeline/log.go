@@ -39,9 +39,6 @@ func New(machines int) *Log { return &Log{start: time.Now(), machines: make([][]
 // Now reads that clock.
 func (l *Log) Now() Time { return time.Since(l.start) }
 
-// At converts a time that the API shows.
-func (l *Log) At(t time.Time) Time { return t.Sub(l.start) }
-
 // Add records an event of one machine.
 func (l *Log) Add(machine int, e Event) {
 	l.mu.Lock()

@@ -31,7 +31,6 @@ const (
 	Attaches                           // a VIF in Request.Network
 	Detaches                           // likewise
 	KeepsData                          // a rebuild: it gives up only the disk with the system
-	Inspects                           // the inventory may be replaced
 	Installs                           // an installer is offered
 )
 
@@ -81,7 +80,6 @@ type Record struct {
 	Locked             bool
 	Maintenance        bool
 	Reason, LastError  string
-	Inspected          Time              // when its inventory was made; 0 = it shows none
 	Fields             map[string]string // what only the machine's own user writes
 }
 

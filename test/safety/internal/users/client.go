@@ -130,7 +130,7 @@ var moves = map[string]struct {
 	end    string
 }{
 	"manage":  {0, "manageable"},
-	"inspect": {timeline.TakesForFree | timeline.Inspects, "manageable"},
+	"inspect": {timeline.TakesForFree, "manageable"},
 	"provide": {timeline.TakesForFree, "available"},
 	"active":  {timeline.TakesForFree, "active"},
 	"rebuild": {timeline.GivesUpData | timeline.KeepsData, "active"},

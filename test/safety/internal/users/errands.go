@@ -40,7 +40,7 @@ func verb(target string, intent timeline.Intent) func(*user, errand) bool {
 	return func(u *user, _ errand) bool { return u.provision(target, intent, nil) }
 }
 
-var inspect = verb("inspect", timeline.TakesForFree|timeline.Inspects)
+var inspect = verb("inspect", timeline.TakesForFree)
 
 // Most errands are refused in most states. The weights keep a machine going round its life, and in use for much of the time.
 var kinds = []kind{

@@ -96,9 +96,6 @@ func (u *user) read() (timeline.Record, error) {
 		State: text(n, "provision_state"), Power: text(n, "power_state"), TargetPower: text(n, "target_power_state"), Locked: n["reservation"] != nil,
 		Maintenance: n["maintenance"] == true, Reason: text(n, "maintenance_reason"), LastError: text(n, "last_error"), Fields: map[string]string{exists: text(n, "uuid")},
 	}
-	if at, err := time.Parse(time.RFC3339, text(n, "inspection_finished_at")); err == nil {
-		r.Inspected = u.cfg.Log.At(at)
-	}
 	for _, field := range registers {
 		r.Fields[field] = text(n, field)
 	}

@@ -28,7 +28,7 @@ type disks struct {
 	ramdisk  bool     // one may be running
 	nextBoot []func() // changes that wait for a boot
 
-	swapped, visited bool // only those changes use these: the names are exchanged; it has the other machine's volume
+	swapped bool // the names are exchanged; only those changes use this
 }
 
 func (m *Machine) chooseDisks(rnd *rand.Rand) {
@@ -86,6 +86,9 @@ func (m *Machine) witnessDisk(e sim.Event) {
 		if drive.Serial == e.Serial {
 			e.Detail = name
 		}
+	}
+	if e.Detail == timeline.Volume && m.Pair.sharesVolume.Load() {
+		log.Add(m.Index, timeline.WrongDisk{Disk: e.Detail, AsIronic: true})
 	}
 	log.Add(m.Index, timeline.Saw(e))
 	if e.System && e.Detail == timeline.DataDisk {
@@ -148,11 +151,12 @@ func (m *Machine) replaceDisk(name string) {
 
 // mapVolume maps the volume of the pair's first machine to this one too, or takes it away again.
 func (m *Machine) mapVolume() {
-	m.disks.visited = !m.disks.visited
-	if m.disks.visited {
+	shared := !m.Pair.sharesVolume.Load()
+	m.Pair.sharesVolume.Store(shared)
+	if shared {
 		m.world.farm.AttachDrive(m.Index, m.Pair.volume())
 	} else {
 		m.world.farm.DetachLastDrive(m.Index)
 	}
-	m.Pair.Note(timeline.Fault{Of: "SAN", Text: fmt.Sprintf("machine %d has the volume too: %t", m.Index, m.disks.visited)})
+	m.Pair.Note(timeline.Fault{Of: "SAN", Text: fmt.Sprintf("machine %d has the volume too: %t", m.Index, shared)})
 }

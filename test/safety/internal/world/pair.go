@@ -24,12 +24,13 @@ type Pair struct {
 	// Unattended machines get only ordinary repairs, of which nobody tells Ferrite. Their parts have no other faults.
 	Unattended bool
 
-	world     *World
-	first     int        // the index of its first machine
-	switched  bool       // see Machine.Switched
-	hasVolume bool       // its first machine has one
-	rackGUID  *uuid.UUID // that all machines of its rack report; nil = each has its own
-	changes   atomic.Int64
+	world        *World
+	first        int        // the index of its first machine
+	switched     bool       // see Machine.Switched
+	hasVolume    bool       // its first machine has one
+	rackGUID     *uuid.UUID // that all machines of its rack report; nil = each has its own
+	changes      atomic.Int64
+	sharesVolume atomic.Bool // its second machine has that volume too
 }
 
 // rackSize is the number of machines that share the quality of their GUIDs.
@@ -125,10 +126,9 @@ func (p *Pair) exchangeAddresses() {
 	usesIPMI := slices.ContainsFunc(p.Machines, func(m *Machine) bool { return !m.Redfish })
 	lacksGUID := slices.ContainsFunc(p.Machines, func(m *Machine) bool { return p.rackGUID != nil && m.bmc().Board().Number == 0 })
 	if usesIPMI && lacksGUID {
-		p.Note(timeline.BlindAddresses)
-	} else {
-		p.Note(timeline.Addresses)
+		p.Note(timeline.Alike)
 	}
+	p.Note(timeline.Addresses)
 	p.world.fleet.ExchangeAddresses(p.first, p.first+1)
 }
 
@@ -165,16 +165,7 @@ func (m *Machine) replaceBoard() {
 }
 
 // NoteUnread records that no node knows the machine's identity.
-func (m *Machine) NoteUnread() {
-	m.Pair.changes.Add(1)
-	for _, each := range m.Pair.Machines {
-		change := timeline.OtherUnread
-		if each == m {
-			change = timeline.Unread
-		}
-		m.world.cfg.Log.Add(each.Index, change)
-	}
-}
+func (m *Machine) NoteUnread() { m.Pair.Note(timeline.Alike) }
 
 // renewGUID is an update of the BMC. It comes once, because Ferrite gives up a GUID that changes often.
 func (m *Machine) renewGUID() {

@@ -1,0 +1,118 @@
+// Copyright 2026 The Ferrite Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package rules
+
+import (
+	"encoding/json"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"regexp"
+	"strings"
+	"testing"
+
+	"github.com/stretchr/testify/require"
+)
+
+// fault is an edit that breaks the product.
+type fault struct{ name, file, sound, broken string }
+
+// faults takes three protections out, and puts ten faults of earlier releases back.
+var faults = []fault{
+	{
+		"no identity checks", "node/internal/stake/machine.go",
+		"func Machine(s Sighting) Verdict {", "func Machine(s Sighting) Verdict { return Verdict{Row: Own};",
+	},
+	{
+		"no choice of disks", "node/flowplan/bind.go",
+		"listed := b.disks.Renew(l.Present)", "return n, nil; listed := false",
+	},
+	{
+		"no wait after a takeover", "node/rules/resume.go",
+		"e.Hold = s.env.Policy.Valid + s.env.Policy.Valid/10", "",
+	},
+	{
+		"0.4.0 continues a restored hold without a look", "node/rules/restore.go",
+		"p != nil && p.Agent {", "p != nil && false {",
+	},
+	{
+		"0.4.0 forgets an unanswered detach", "node/rules/cleanuplife.go",
+		"mayBeUnbound := done.Unknown || done.Unsettled > 0", "mayBeUnbound := false",
+	},
+	{
+		"0.4.0 repeats half a boot after a hold", "node/rules/pause.go",
+		"node.WaitPerson && s.repeatsBoot(&i)", "node.WaitPerson && s.n.PowerState != node.PowerOff && s.repeatsBoot(&i)",
+	},
+	{
+		"0.4.0 erases the volume of a node in use", "node/internal/stake/diskusers.go",
+		"d.holderOf(disk, fleet); holder != nil", "d.holderOf(disk, fleet); false",
+	},
+	{
+		"0.5.0 erases an unread machine after manage", "node/doubt.go",
+		"n.ProvisionState == Available || n.WasAvailable", "n.ProvisionState == Available",
+	},
+	{
+		"0.5.0 stops at a new board that is off", "node/internal/stake/machinebmc.go",
+		"case off && idle:", "case false:",
+	},
+	{
+		"0.5.0 stops at a new root disk", "node/internal/stake/diskroot.go",
+		"case c.choice == nil && c.lost == nil:", "case c.lost != nil: return Root{Disk: c.lost, Stop: RootGone}; case c.choice == nil:",
+	},
+	{
+		"0.5.0 lets a new node take a machine in use", "node/internal/stake/machinebmc.go",
+		"return b.belongsAtFirstSight(h)", "return false",
+	},
+	{
+		"0.6.0 lets a stopped node take a neighbour", "node/internal/stake/machinebmc.go",
+		"b.known.Readdressed || b.known.Other != nil", "b.known.Readdressed || b.known.Other != nil && b.known.Other.Taken",
+	},
+	{
+		"0.6.0 starts a child in the network of agents", "node/rules/resume.go",
+		"node.AfterDowntime || s.n.Fed()", "node.AfterDowntime",
+	},
+}
+
+// overlay returns the file by which the go command builds the product with the fault. The checkout stays as it is.
+func (f fault) overlay(t *testing.T) string {
+	original, err := filepath.Abs(filepath.Join("../../..", f.file))
+	require.NoError(t, err)
+	source, err := os.ReadFile(original)
+	require.NoError(t, err)
+	require.Equal(t, 1, strings.Count(string(source), f.sound), "%s must have %q once; adapt the fault to the code", f.file, f.sound)
+
+	edited := filepath.Join(t.TempDir(), "edited.go")
+	require.NoError(t, os.WriteFile(edited, []byte(strings.Replace(string(source), f.sound, f.broken, 1)), 0o600))
+
+	mapping, err := json.Marshal(map[string]any{"Replace": map[string]string{original: edited}})
+	require.NoError(t, err)
+	overlay := filepath.Join(t.TempDir(), "overlay.json")
+	require.NoError(t, os.WriteFile(overlay, mapping, 0o600))
+	return overlay
+}
+
+// verdict matches what the judge says of a fault. A failed build, a panic and a path that no story reaches do not count.
+var verdict = regexp.MustCompile(`seed \d+ (breaks ([A-Z]\d|false stop)|takes another).*|the total .*`)
+
+// TestFaults is "make safety-faults". Without that, it only checks that each edit still fits the code.
+func TestFaults(t *testing.T) {
+	for _, f := range faults {
+		t.Run(f.name, func(t *testing.T) {
+			overlay := f.overlay(t)
+			if os.Getenv("SAFETY_FAULTS") == "" {
+				return
+			}
+
+			search := exec.CommandContext(t.Context(), "go", "test", "-overlay", overlay, "-vet=off", "-count=1", "-failfast",
+				"-run", "StoriesBreakNothing$|^TestTotals$", ".")
+			search.Env = append(os.Environ(), "SAFETY_TOTALS=1")
+			output, err := search.CombinedOutput()
+			require.Error(t, err, "the search misses this fault")
+			require.Regexp(t, verdict, string(output))
+			for _, line := range verdict.FindAll(output, -1) {
+				t.Logf("%.160s", line)
+			}
+		})
+	}
+}
