@@ -41,9 +41,9 @@ func (d Drivers) Distinctive(n *Node, i Identity, holders []*Node) Identity {
 }
 
 // groupSize counts the machines that share a value with n's record, or did until they got their own. A default thus stays one for the
-// last of its group. To other nodes, it then identifies that machine.
+// last of its group. To other nodes, and at a changed address, it then identifies that machine.
 func (d Drivers) groupSize(n *Node, value Identity, nodes []*Node) int {
-	if n.Machine == nil || !n.Machine.Shares(value) {
+	if n.Machine == nil || !n.Machine.Shares(value) || n.Machine.AddressChanged() {
 		return 0
 	}
 

@@ -115,7 +115,7 @@ func (s *step) allowForStep(i *node.Intent) {
 	}
 }
 
-// keepDisks runs in every commit. It notes when a system gets the disks.
+// keepDisks runs in every commit. It notes when a system gets the disks, or the machine may be in use (L6).
 func (s *step) keepDisks() {
 	n, old := s.n, s.old
 	begins := n.ProvisionState != old.ProvisionState && n.ProvisionState == node.Active
@@ -131,7 +131,7 @@ func (s *step) keepDisks() {
 		n.Machine.HadTenant = true
 	}
 
-	if begins || n.AwaitsAdoption() {
+	if begins || n.Suspect || n.AwaitsAdoption() {
 		s.changeDisks((*stake.Disks).Exposed)
 	}
 }

@@ -32,7 +32,7 @@ func TestADiskIsErasedUntilASystemRuns(t *testing.T) { // D2
 
 	require.Equal(t, node.DiskUsed, after(func(n *node.Node) { n.ProvisionState = node.Active }))
 	require.Equal(t, node.DiskErased, after(func(n *node.Node) { n.Unread = true }))
-	require.Equal(t, node.DiskErased, after(func(n *node.Node) { n.Suspect = true }))
+	require.Equal(t, node.DiskUsed, after(func(n *node.Node) { n.Suspect = true }))
 }
 
 func TestStepsThatMayHaveChangedTheDisks(t *testing.T) { // D3

@@ -196,6 +196,7 @@ func TestWhoseMachineABMCHas(t *testing.T) { // I5
 		"a free neighbour after an outage": {own(isActive, deadBMC), b, off, other(deadBMC), Taken},
 
 		"the last of three leaves a default": {own(), spare, on, hadOwnValues(""), Own},
+		"a stranger at its mistyped address": {own(movedFrom("9")), spare, on, hadOwnValues(""), Unknown},
 		"another node finds that last one":   {nodeAt("4", spare), a, on, append(hadOwnValues(""), own()), Taken},
 		"its board has been in two nodes":    {own(), spare, on, hadOwnValues(node.BoardProven), Unknown},
 		"or in one, by two protocols":        {own(), spare, on, hadOwnValues("", byRedfish), Unknown},
