@@ -159,7 +159,7 @@ safety-totals: ## that search over 10,000 fixed stories, whose totals bound the 
 	SAFETY_TOTALS=1 $(GO) test -timeout 0 -count 1 -v -run '^TestTotals$$' ./test/safety/rules
 
 .PHONY: safety-faults
-safety-faults: safety-totals ## the same with each of 13 known faults built in, which it must catch: a few minutes
+safety-faults: ## the same with each of 13 known faults built in, which it must catch: a few minutes
 	SAFETY_FAULTS=1 $(GO) test -timeout 0 -count 1 -v -run '^TestFaults$$' ./test/safety/rules
 
 .PHONY: safety-mutants

@@ -9,6 +9,7 @@ import (
 	"os/exec"
 	"path/filepath"
 	"regexp"
+	"slices"
 	"strings"
 	"testing"
 
@@ -41,8 +42,8 @@ var faults = []fault{
 		"mayBeUnbound := done.Unknown || done.Unsettled > 0", "mayBeUnbound := false",
 	},
 	{
-		"0.4.0 repeats half a boot after a hold", "node/rules/pause.go",
-		"node.WaitPerson && s.repeatsBoot(&i)", "node.WaitPerson && s.n.PowerState != node.PowerOff && s.repeatsBoot(&i)",
+		"0.4.0 repeats half a boot after a hold", "node/rules/stepplan.go",
+		"return countsOnOff(i) &&", "return s.n.PowerState != node.PowerOff && countsOnOff(i) &&",
 	},
 	{
 		"0.4.0 erases the volume of a node in use", "node/internal/stake/diskusers.go",
@@ -93,21 +94,33 @@ func (f fault) overlay(t *testing.T) string {
 }
 
 // verdict matches what the judge says of a fault. A failed build, a panic and a path that no story reaches do not count.
-var verdict = regexp.MustCompile(`seed \d+ (breaks ([A-Z]\d|false stop)|takes another).*|the total .*`)
+var verdict = regexp.MustCompile(`(seed \d+|the story) (breaks ([A-Z]\d|false stop)|takes another).*|the total .*`)
 
-// TestFaults is "make safety-faults". Without that, it only checks that each edit still fits the code.
+// playFixed builds the search with some flags, and plays all fixed stories up to the first failure.
+func playFixed(t *testing.T, flags ...string) ([]byte, error) {
+	const tests = "-vet=off -count=1 -failfast -p=1 -run=Breaks?Nothing$|^TestTotals$ ../internal/plot ."
+	search := exec.CommandContext(t.Context(), "go", slices.Concat([]string{"test"}, flags, strings.Fields(tests))...)
+	search.Env = append(os.Environ(), "SAFETY_TOTALS=1")
+	return search.CombinedOutput()
+}
+
+func TestEachFaultFitsTheCode(t *testing.T) {
+	for _, f := range faults {
+		f.overlay(t)
+	}
+}
+
+// TestFaults is "make safety-faults".
 func TestFaults(t *testing.T) {
+	if os.Getenv("SAFETY_FAULTS") == "" {
+		t.Skip(`run it with "make safety-faults"`)
+	}
+	output, err := playFixed(t)
+	require.NoError(t, err, "the search fails without any fault:\n%s", output)
+
 	for _, f := range faults {
 		t.Run(f.name, func(t *testing.T) {
-			overlay := f.overlay(t)
-			if os.Getenv("SAFETY_FAULTS") == "" {
-				return
-			}
-
-			search := exec.CommandContext(t.Context(), "go", "test", "-overlay", overlay, "-vet=off", "-count=1", "-failfast",
-				"-run", "StoriesBreakNothing$|^TestTotals$", ".")
-			search.Env = append(os.Environ(), "SAFETY_TOTALS=1")
-			output, err := search.CombinedOutput()
+			output, err := playFixed(t, "-overlay", f.overlay(t))
 			require.Error(t, err, "the search misses this fault")
 			require.Regexp(t, verdict, string(output))
 			for _, line := range verdict.FindAll(output, -1) {
