@@ -58,7 +58,7 @@ func startDemo(t *testing.T) *demo {
 
 	d := &demo{sim: freeAddress(t)}
 	c := exec.Command(os.Getenv("FERRITE_BIN"), "demo", "--conductors", "3", "--bmcs", "32", "--for", "20m",
-		"--api-listen", freeAddress(t), "--nats-listen", freeAddress(t), "--sim-control", d.sim)
+		"--api-listen", "127.0.0.1:0", "--nats-listen", "127.0.0.1:0", "--sim-listen", "0.0.0.0:0", "--sim-control", d.sim)
 	c.Stdout, c.Stderr = log, log
 	require.NoError(t, c.Start())
 	var printed []byte
