@@ -64,6 +64,36 @@ func typos(t *testing.T, d *demo) {
 	f.run(0, "destroy", "-auto-approve", "-refresh=false")
 }
 
+// refusedImage moves an instance to new images whose content is sound, but whose names the conductor refuses.
+func refusedImage(t *testing.T, d *demo) {
+	config := func(name, url string) string {
+		return with("image = ferrite_image.os.name") + fmt.Sprintf(`
+			resource "ferrite_image" "os" {
+			  name     = %q
+			  url      = %q
+			  checksum = %q
+			}`, name, url, d.image.Checksum)
+	}
+	f := newFolder(t, d.urls[0], config("os-1", d.image.URL))
+	f.apply()
+	before := d.machine(t, "r01n02", "")
+
+	for name, code := range map[string]string{"os 2": "invalid_request", "tiny": "already_exists"} {
+		f.write(config(name, d.image.URL+"?2"))
+		assert.Contains(t, f.run(1, "apply", "-auto-approve"), "Error: "+code)
+		require.Equal(t, before, d.machine(t, "r01n02", ""), name)
+	}
+
+	f.write(config("os-2", d.image.URL+"?2"))
+	f.apply()
+	f.plansNothing()
+
+	// An image that keeps its name is no obstacle to itself.
+	f.write(config("os-2", d.image.URL+"?3"))
+	f.run(0, "apply", "-auto-approve", "-replace=ferrite_image.os", "-replace=ferrite_instance.web")
+	f.destroy()
+}
+
 // outdatedPlan deletes an image between a plan and its apply.
 func outdatedPlan(t *testing.T, d *demo) {
 	f := newFolder(t, d.urls[0], web)

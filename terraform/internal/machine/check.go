@@ -34,6 +34,7 @@ type Successor struct {
 	Name       string // "" = not known yet
 	Selector   string
 	Deployment client.Deployment
+	NewImage   *client.Image // its named image, if the same apply creates that; otherwise nil
 }
 
 // Check returns an error if no machine would accept an instance. old is released first; it has no node if none is.
@@ -102,6 +103,11 @@ func (a *API) PrepareReplacement(ctx context.Context, next Successor, id string)
 	hasNewName := next.Name != "" && next.Name != old.Name && !a.Journal.HasLeft(next.Name)
 	if err == nil && hasNewName {
 		err = a.tryName(ctx, old, next.Name)
+	}
+
+	// Images have no dry run, and Terraform may create this one only after the erasure. Its resource takes it over.
+	if err == nil && next.NewImage != nil {
+		err = a.Retry(ctx, func() error { return a.Client.AddImage(ctx, *next.NewImage, false) })
 	}
 
 	if err != nil {

@@ -59,14 +59,28 @@ func (k images) ModifyPlan(ctx context.Context, q resource.ModifyPlanRequest, r 
 		return
 	}
 
-	var name types.String
+	var name, oldName types.String
 	r.Diagnostics.Append(q.Plan.GetAttribute(ctx, path.Root("name"), &name)...)
+	r.Diagnostics.Append(q.State.GetAttribute(ctx, path.Root("name"), &oldName)...)
+	if name.Equal(oldName) {
+		k.site.keptImages.Store(name.ValueString(), nil)
+	}
 
 	var m imageModel
 	if q.Plan.Raw.IsFullyKnown() {
 		m, _ = load[imageModel](ctx, q.Plan, &r.Diagnostics)
 	}
 	k.site.plannedImages.Store(name.ValueString(), client.Image(m.imageArguments))
+}
+
+// newImage returns the image with a name if this plan creates it, or else nil.
+func (s *site) newImage(name string) *client.Image {
+	planned, found := s.plannedImages.Load(name)
+	_, kept := s.keptImages.Load(name)
+	if !found || kept || name == "" {
+		return nil
+	}
+	return new(planned.(client.Image))
 }
 
 func (k images) Create(ctx context.Context, q resource.CreateRequest, r *resource.CreateResponse) {

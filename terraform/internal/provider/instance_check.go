@@ -63,6 +63,7 @@ func (k instances) checkCreation(ctx context.Context, next *instanceModel, old *
 
 	if !next.AllowUnchecked.ValueBool() {
 		successor.Deployment.UserData = next.UserData.ValueString() // a plan's file must not have write-only data
+		successor.NewImage = k.site.newImage(next.Image.ValueString())
 		writeNote(ctx, r.Private, successorNote, successor)
 	}
 	return err

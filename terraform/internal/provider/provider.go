@@ -34,6 +34,7 @@ type site struct {
 
 	refreshed     sync.Map // the IDs of the instances that this plan has read from the state
 	plannedImages sync.Map // the client.Image that this plan will store, by name; without a URL, it is not known yet
+	keptImages    sync.Map // the names of those among them that the state has already
 }
 
 type settings struct {
