@@ -56,6 +56,21 @@ func TestUpgradeOneByOne(t *testing.T) { // L1, L4
 	}
 }
 
+// switchUntilAccepted repeats a power request through a full stop, in which an old release's last conductor can take a minute to end.
+func (e *ensemble) switchUntilAccepted(name, target string) {
+	ctx, cancel := context.WithTimeout(e.t.Context(), 3*time.Minute)
+	defer cancel()
+
+	for ctx.Err() == nil {
+		code, _, _ := e.ask("PUT", "/v1/nodes/"+name+"/states/power", map[string]any{"target": target})
+		if code == http.StatusAccepted {
+			return
+		}
+		time.Sleep(100 * time.Millisecond)
+	}
+	e.t.Errorf("no conductor has accepted %q for node %s", target, name)
+}
+
 // upgradeLoad writes and reads records and switches machines through all conductors. The function that it returns ends the load
 // and checks that no write was lost and that each machine was switched exactly as often as it was asked to.
 func upgradeLoad(t *testing.T, e *ensemble) (finish func()) {
@@ -89,12 +104,7 @@ func upgradeLoad(t *testing.T, e *ensemble) (finish func()) {
 			if _, n, err := e.ask("GET", "/v1/nodes/"+name, nil); err != nil || asked[i] > 0 && !has(n, power(targets[asked[i]%2])) {
 				return
 			}
-			for range 100 { // until the request is known to be accepted
-				if code, _, _ := e.ask("PUT", "/v1/nodes/"+name+"/states/power", map[string]any{"target": targets[(asked[i]+1)%2]}); code == http.StatusAccepted {
-					break
-				}
-				time.Sleep(100 * time.Millisecond)
-			}
+			e.switchUntilAccepted(name, targets[(asked[i]+1)%2])
 			asked[i]++
 		})
 	}
