@@ -214,7 +214,7 @@ func (r *run) report() {
 func excerpt(entries []timeline.Entry, b laws.Breach) string {
 	const lead, first, last = 5 * time.Second, 25, 75
 	if b.Law == laws.Rest && b.Since == b.At { // the cause lies before the wait for rest
-		b.Since -= restWithin + time.Minute
+		b.Since -= restWithin + writeWait + time.Minute
 	}
 	var out strings.Builder
 	timeline.Print(&out, slices.DeleteFunc(entries, func(e timeline.Entry) bool {

@@ -22,9 +22,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"ferrite/internal/ctxtime"
-	"ferrite/internal/testwait"
 	"ferrite/test/internal/rig"
-	"ferrite/test/safety/internal/laws"
 	"ferrite/test/safety/internal/site"
 	"ferrite/test/safety/internal/timeline"
 	"ferrite/test/safety/internal/users"
@@ -154,7 +152,7 @@ func search(interrupted context.Context, t *testing.T, o options, seed uint64) {
 		return
 	}
 	r.crowd.Finish()
-	r.awaitRest()
+	assert.Empty(t, awaitRest(r.log, r.machines, r.crowd.End), "the nodes of these machines cannot be read")
 }
 
 // mostHeap bounds the timelines and the simulators, which grow with every request. Reaching it ends the faults as if the time were over.
@@ -187,44 +185,4 @@ func start(t *testing.T, o options, seed uint64) *run {
 	require.NoError(t, r.crowd.Enroll())
 	t.Cleanup(r.report) // also if the cluster does not recover
 	return r
-}
-
-// restWithin is how long the longest flow may take to end, with each of its timeouts and repetitions.
-const restWithin = 5 * time.Minute
-
-// awaitRest looks at each machine until it obeys H6 or the time is over, and adds that look to its timeline.
-func (r *run) awaitRest() {
-	ends := map[int]timeline.End{}
-	settled := func(i int) bool {
-		end, err := r.crowd.End(i)
-		if err != nil {
-			return false
-		}
-		ends[i] = end
-		now := r.log.Now()
-		for _, b := range laws.Judge(i, append(r.log.Of(i), timeline.Entry{At: now, Event: end})) {
-			if b.Law == laws.Rest && b.At == now && b.Exception == "" {
-				return false
-			}
-		}
-		r.log.Add(i, end)
-		return true
-	}
-	done := map[int]bool{}
-	testwait.Poll(restWithin, func() bool {
-		for i := range r.machines {
-			if !done[i] && settled(i) {
-				done[i] = true
-			}
-		}
-		if len(done) < r.machines {
-			time.Sleep(2 * time.Second)
-		}
-		return len(done) == r.machines
-	})
-	for i := range r.machines {
-		if end, read := ends[i]; !done[i] && assert.True(r.t, read, "the node of machine %d cannot be read", i) {
-			r.log.Add(i, end)
-		}
-	}
 }

@@ -159,6 +159,7 @@ type End struct {
 	Switched bool          // its network interface is neutron
 	System   bool          // its root disk can be booted
 	Stopped  bool          // the node waits for the acceptance of another machine
+	PutOff   bool          // an automatic power-off waits for a firmware write (P12)
 }
 
 // Source implements Event.

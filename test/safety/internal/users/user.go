@@ -110,6 +110,7 @@ func (u *user) end() (end timeline.End, err error) {
 	var n struct {
 		Internal struct {
 			CleanUp struct{ VIFs []string } `json:"open_clean_up"`
+			Wait    *struct{ Over bool }    `json:"firmware_write_wait"`
 		} `json:"driver_internal_info"`
 	}
 	if end.State != "" {
@@ -121,6 +122,7 @@ func (u *user) end() (end timeline.End, err error) {
 		end.Stopped = stop != ""
 	}
 	end.Unsure = len(n.Internal.CleanUp.VIFs) > 0
+	end.PutOff = n.Internal.Wait != nil && !n.Internal.Wait.Over
 	for _, listed := range list.VIFs {
 		for k := range world.Tenants * timeline.Cards {
 			if vif := u.VIF(k/timeline.Cards, k%timeline.Cards); vif.ID == listed.ID {
