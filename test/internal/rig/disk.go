@@ -77,12 +77,15 @@ func (d *Disk) Fill(leave uint64) {
 	}
 }
 
-// Empty makes room again.
+// Empty makes room again. It syncs the folder, or a power cut would bring the filler back.
 func (d *Disk) Empty() {
 	d.t.Helper()
-	if err := os.Remove(d.filler()); err != nil {
-		d.t.Fatal(err)
-	}
+	require.NoError(d.t, os.Remove(d.filler()))
+
+	folder, err := os.Open(d.dir)
+	require.NoError(d.t, err)
+	defer folder.Close()
+	require.NoError(d.t, folder.Sync())
 }
 
 // Freeze makes every write hang until thaw is called, which may happen more than once. A process of its own holds the freeze, so the disk
