@@ -4,7 +4,6 @@
 package limits
 
 import (
-	"bufio"
 	"container/list"
 	"crypto/tls"
 	"io"
@@ -104,7 +103,7 @@ func (c *Conn) MayWritev(parts int) bool {
 }
 
 // SendParts makes immutable parts the body of a response. They count against Limits.HeldBytes, because a slow client keeps them
-// alive after the cache has replaced them.
+// alive after the cache has replaced them. Nobody may read the body afterwards, because that would send it.
 func (c *Conn) SendParts(ctx *fasthttp.RequestCtx, parts [][]byte) error {
 	size := 0
 	for _, p := range parts {
@@ -113,6 +112,8 @@ func (c *Conn) SendParts(ctx *fasthttp.RequestCtx, parts [][]byte) error {
 	if !c.hold(int64(size) - freeBytes) {
 		return errNoRoom
 	}
+
+	ctx.Response.ImmediateHeaderFlush = true // the write buffer must be empty before the parts pass it
 	ctx.SetBodyStream(&writevBody{parts, c}, size)
 	return nil
 }
@@ -126,15 +127,9 @@ type writevBody struct {
 // SupportsBodyWriteTo implements fasthttp.BodyWriterTo.
 func (*writevBody) SupportsBodyWriteTo() bool { return true }
 
-// WriteTo implements io.WriterTo.
-func (b *writevBody) WriteTo(w io.Writer) (int64, error) {
-	if buffered, ok := w.(*bufio.Writer); ok {
-		if err := buffered.Flush(); err != nil {
-			return 0, err
-		}
-		w = b.to.Conn
-	}
-	n, err := b.Buffers.WriteTo(w)
+// WriteTo sends the parts to the socket, and not to fasthttp's writer, which would copy them.
+func (b *writevBody) WriteTo(io.Writer) (int64, error) {
+	n, err := b.Buffers.WriteTo(b.to.Conn)
 	if err != nil {
 		b.to.stalled.Store(true)
 	}
