@@ -108,6 +108,37 @@ func TestReleasedDriversAndBacklogWork(t *testing.T) { // L1
 	s.measures("/metrics")
 }
 
+// The folder "yard" has what 0.8.0 brought: the problem of a console, a taken address, and a machine with two outlets. Of that release's
+// data, only this folder, its backup and the program "strip" are kept, because the rest is like that of 0.7.0.
+func TestReleasedFolderOfVersion6OpensAndRises(t *testing.T) { // L1
+	t.Parallel()
+	data := releasedData(t, "0.8.0")
+	folder, key := filepath.Join(data, "yard"), filepath.Join(data, "yard.key")
+	require.NoError(t, os.Chmod(filepath.Join(data, "drivers", "strip"), 0o700))
+	must(t, "is in order", "verify", filepath.Join(data, "yard.backup"), "--cluster-key-file", key)
+
+	s := openInPlace(t, folder, "--cluster-key-file", key, "--prefer-real-interfaces=false", "--auth-strategy", "noauth",
+		"--drivers-dir", filepath.Join(data, "drivers"), "--enabled-hardware-types", "ipmi,redfish,fake-hardware,strip")
+	same(t, "0.8.0-yard.json", s.whole)
+	assert.Contains(t, fmt.Sprint(s.expect(http.StatusOK, "GET", "/v1/x/problems", nil)), "ticket 4712")
+	assert.Contains(t, folderFormat(t, folder), `{"format":5}`)
+	if s.bin != "" {
+		return // the release has only recorded its answers
+	}
+
+	must(t, "The cluster version is now 7", "cluster", "raise-version", "--yes", "--api", s.api)
+	device := newOutlets(t)
+	code, doc := s.call("PATCH", "/v1/nodes/two-supplies", []map[string]any{{"op": "replace", "path": "/driver_info/plugin_port", "value": device.port}})
+	require.Equal(t, http.StatusOK, code, doc)
+	s.switched("two-supplies", "power on")
+	assert.Equal(t, "on", device.state("/bmcs/12")["power"])
+	assert.Equal(t, "on", device.state("/bmcs/13")["power"])
+
+	s.ends()
+	assert.Contains(t, folderFormat(t, folder), `{"format":6}`)
+	must(t, "is in order", "verify", folder)
+}
+
 // outlets is the device behind the released driver programs. Each outlet is off at first, and keeps what is written to it.
 type outlets struct {
 	port string

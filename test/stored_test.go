@@ -164,6 +164,7 @@ func TestStoredFormatsAreThoseOfTheFolder(t *testing.T) { // L1
 		3: {"log": 3, "record": 1, "value": 3, "backup": 3},
 		4: {"log": 3, "record": 1, "value": 3, "backup": 3},
 		5: {"log": 3, "record": 1, "value": 3, "backup": 3},
+		6: {"log": 3, "record": 1, "value": 3, "backup": 3},
 	}
 	assert.Equal(t, ofFolder[datadir.NewestFormat()], state.Formats())
 }

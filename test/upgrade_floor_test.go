@@ -14,11 +14,11 @@ import (
 	"ferrite/internal/testwait"
 )
 
-// A cluster has come from 0.6.0 to 0.7.0, and keep_old_formats holds it at version 4. Its first upgraded conductor takes it to version 5,
-// although 0.7.0 leads. The way back to 0.7.0 stays open.
-func TestUpgradeOneByOneFromVersion4(t *testing.T) { // L1
+// A cluster has come from 0.7.0 to 0.8.0, and keep_old_formats holds it at version 5. Its first upgraded conductor takes it to version 6,
+// although 0.8.0 leads. The way back to 0.8.0 stays open.
+func TestUpgradeOneByOneFromVersion5(t *testing.T) { // L1
 	release := releaseBinary(t, latest)
-	e := releasedMembers(t, "0.6.0")
+	e := releasedMembers(t, "0.7.0")
 	allHave := func(version float64) {
 		t.Helper()
 		for _, s := range e.all {
@@ -30,32 +30,32 @@ func TestUpgradeOneByOneFromVersion4(t *testing.T) { // L1
 		s.bin, s.args = release, append(s.args, keep)
 	}
 	e.startAll()
-	allHave(4)
+	allHave(5)
 
 	finish := upgradeLoad(t, e)
 	first := e.others(e.leader())[0]
 	e.restartAs(first, "")
-	allHave(5)
+	allHave(6)
 	e.restartAs(first, release)
 
 	for _, s := range e.all {
 		s.args = slices.DeleteFunc(s.args, func(arg string) bool { return arg == keep })
 		e.restartAs(s, "")
 	}
-	must(t, "you can go back to 0.7.0", "cluster", "members", "--api", first.api)
-	must(t, "The cluster version is now 6", "cluster", "raise-version", "--yes", "--api", first.api)
+	must(t, "you can go back to 0.8.0", "cluster", "members", "--api", first.api)
+	must(t, "The cluster version is now 7", "cluster", "raise-version", "--yes", "--api", first.api)
 	finish()
 }
 
 // The command line of each release reads, changes and backs up a cluster of the newest version that has a node in the typed form.
 func TestUpgradeKeepsTheCommandsOfEveryRelease(t *testing.T) { // L1
 	releaseBinary(t, latest) // without the releases, nothing needs to start
-	s := openInPlace(t, filepath.Join(releasedData(t, latest), "folder"))
-	must(t, "The cluster version is now 6", "cluster", "raise-version", "--yes", "--api", s.api)
+	s := openInPlace(t, filepath.Join(releasedData(t, "0.7.0"), "folder"))
+	must(t, "The cluster version is now 7", "cluster", "raise-version", "--yes", "--api", s.api)
 	s.expect(http.StatusCreated, "POST", "/v1/nodes", map[string]any{"name": "n", "driver": "fake-hardware"})
 	must(t, "", "node", "power", "off", "n", "--wait", "--api", s.api) // its idempotency key is a new kind of record
 
-	for _, release := range []string{"0.1.0", "0.2.0", "0.3.0", "0.4.0", "0.5.0", "0.6.0", "0.7.0"} {
+	for _, release := range []string{"0.1.0", "0.2.0", "0.3.0", "0.4.0", "0.5.0", "0.6.0", "0.7.0", "0.8.0"} {
 		t.Run(release, func(t *testing.T) {
 			bin := releaseBinary(t, release)
 			mustAs(t, bin, "guarded", "node", "list", "--api", s.api)

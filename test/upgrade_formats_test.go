@@ -123,7 +123,7 @@ func (x *expedition) crashWhileDeploying(verb, bin string) {
 }
 
 func TestUpgradeByACrashInTheMiddleOfDeployments(t *testing.T) { // L1
-	for _, release := range []string{"0.2.0", "0.3.0", "0.4.0", "0.5.0", "0.6.0"} {
+	for _, release := range []string{"0.2.0", "0.3.0", "0.4.0", "0.5.0", "0.6.0", "0.7.0"} {
 		t.Run(release, func(t *testing.T) {
 			x := inspectedOn(t, releaseBinary(t, release))
 			x.crashWhileDeploying("active", "")

@@ -16,16 +16,17 @@ const (
 	V4 Version = 4 // 0.6.0
 	V5 Version = 5 // 0.7.0
 	V6 Version = 6 // 0.8.0
+	V7 Version = 7 // 0.9.0
 
 	// Newest is the version of a new cluster.
-	Newest = V6
+	Newest = V7
 	// Floor is the newest version that PreviousRelease knows, and the lowest at which this release serves. Rising to it closes no
 	// supported way back, so a conductor does that when it starts.
-	Floor = V5
+	Floor = V6
 )
 
 // PreviousRelease is the only earlier release that may run beside this one, and the one to go back to.
-const PreviousRelease = "0.7.0"
+const PreviousRelease = "0.8.0"
 
 // Grace is how long the way back stays open after every member has been upgraded.
 const Grace = 24 * time.Hour
@@ -48,8 +49,11 @@ var ConsoleProblems = Feature{Name: "listing a console that stays down as a prob
 // FormerAddresses stores the addresses of an instance whose teardown has failed. A member of 0.7.0 would never free them.
 var FormerAddresses = Feature{Name: "keeping an address taken after a failed teardown", Needs: V6}
 
+// JobPace stores optional fields in a job's record. A member of 0.8.0 would ignore them, and run the job at another pace.
+var JobPace = Feature{Name: "letting jobs choose their pace by their work", Needs: V7}
+
 // features are those that need more than the Floor.
-var features = []Feature{GaveUpNotes, OneReason, FormerAddresses, ConsoleProblems}
+var features = []Feature{JobPace}
 
 // Has reports whether a cluster of this version may use a feature.
 func (v Version) Has(f Feature) bool { return v >= f.Needs }

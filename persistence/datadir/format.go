@@ -25,8 +25,10 @@ const (
 	Format = 3
 	// receiptsFormat is a folder whose log has cluster version 5.
 	receiptsFormat = 4
-	// newestFormat is a folder whose log has cluster version 6.
-	newestFormat = 5
+	// notesFormat is a folder whose log has cluster version 6.
+	notesFormat = 5
+	// newestFormat is a folder whose log has cluster version 7.
+	newestFormat = 6
 )
 
 // NewestFormat returns the newest format that this version opens. It is a function because an exported constant must
@@ -114,8 +116,10 @@ func (d Folder) FollowVersion(v clusterversion.Version) error {
 
 func formatOf(v clusterversion.Version) int {
 	switch {
-	case v >= clusterversion.V6:
+	case v >= clusterversion.V7:
 		return newestFormat
+	case v == clusterversion.V6:
+		return notesFormat
 	case v == clusterversion.V5:
 		return receiptsFormat
 	case v == clusterversion.V4:

@@ -90,7 +90,8 @@ func TestTheFormatFollowsTheClusterVersionAndNeverFalls(t *testing.T) { // L1
 	require.Equal(t, formatOne, fileAt(clusterversion.V2))
 	require.Equal(t, formatTwo, fileAt(clusterversion.V3), "0.5.0 must still open the folder")
 	require.Contains(t, fileAt(clusterversion.V4), `{"format":3}`)
-	require.Contains(t, fileAt(clusterversion.V5), `{"format":4}`, "0.7.0 must still open the folder")
-	require.Contains(t, fileAt(clusterversion.V6), `{"format":5}`)
-	require.Contains(t, fileAt(clusterversion.V3), `{"format":5}`)
+	require.Contains(t, fileAt(clusterversion.V5), `{"format":4}`)
+	require.Contains(t, fileAt(clusterversion.V6), `{"format":5}`, "0.8.0 must still open the folder")
+	require.Contains(t, fileAt(clusterversion.V7), `{"format":6}`)
+	require.Contains(t, fileAt(clusterversion.V3), `{"format":6}`)
 }
