@@ -23,9 +23,12 @@ type BMC struct {
 	dead        bool
 	refuse      bool // chassis control answers 0xD6 and does nothing
 	fault       Fault
-	badLogins   int            // in a row
-	lockedTill  time.Time      // fault Lockout
-	onTill      time.Time      // fault SoftOffLag: until then it says that it is on
+	badLogins   int       // in a row
+	lockedTill  time.Time // fault Lockout
+	onTill      time.Time // fault SoftOffLag: until then it says that it is on
+	stale       staleState
+	shutdown    *time.Timer    // nil = none is under way
+	backAt      time.Time      // until then the BMC restarts
 	trouble     trouble        // of the last power command
 	secret      string         // password, "" = Config.Password
 	silent      bool           // the command under way gets no answer
@@ -89,12 +92,20 @@ type Command struct {
 func (b *BMC) Power() bool { b.mu.Lock(); defer b.mu.Unlock(); return b.power }
 
 // SetPower switches the machine without a command: a pulled plug, a pressed button, its own operating system.
-func (b *BMC) SetPower(on bool) { b.mu.Lock(); defer b.mu.Unlock(); b.switchPower(on) }
+func (b *BMC) SetPower(on bool) {
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	b.stale = staleState{}
+	b.switchPower(on)
+}
 
-// SetDead makes the BMC stop or resume responding. A dead BMC forgets its sessions.
+// SetDead makes the BMC stop or resume responding. A dead BMC forgets its sessions, and returns as from a restart.
 func (b *BMC) SetDead(dead bool) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
+	if b.dead && !dead {
+		b.comeBack(time.Now())
+	}
 	b.dead = dead
 	if dead {
 		b.reset()
@@ -203,6 +214,7 @@ func (b *BMC) switchPower(on bool) {
 	b.power = on
 	if was && !on {
 		b.cut = time.Now()
+		b.cancelShutdown()
 	}
 	if !on && b.serial != nil {
 		b.serial.machine.Off()
@@ -227,6 +239,7 @@ func (b *BMC) switchPower(on bool) {
 // start boots the machine and consumes one-time flags.
 func (b *BMC) start() {
 	b.boots++
+	b.cancelShutdown()
 	if b.serial != nil {
 		device, _ := b.bootDevice()
 		b.serial.boot(device)

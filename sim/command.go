@@ -197,9 +197,9 @@ func (b *BMC) control(s *session, d []byte) byte {
 	}
 	switch d[0] & 0xf {
 	case 0:
-		b.switchPower(false)
+		b.switchByCommand(false)
 	case 1:
-		b.switchPower(true)
+		b.switchByCommand(true)
 	case 2:
 		if !b.power {
 			return ccState
@@ -218,7 +218,7 @@ func (b *BMC) control(s *session, d []byte) byte {
 		if b.fault == SoftOffLag && b.power {
 			b.onTill = time.Now().Add(softOffLag)
 		}
-		b.switchPower(false)
+		b.shutDown()
 	default:
 		return ccField
 	}
@@ -304,7 +304,7 @@ func (b *BMC) app(s *session, cmd byte, d, out []byte) (byte, int) {
 		}
 		major, minor := b.revision()
 		return ok, copy(out, []byte{0x20, 1, major, minor, 2, 0xbf, byte(maker), byte(maker >> 8), 0, 0x0b, 0x09})
-	case 0x02, 0x03: // Cold and Warm Reset: the console's session ends, the others stay open
+	case 0x02, 0x03: // Cold and Warm Reset: the console's session ends, and without a profile the others stay open
 		if s.priv < privAdmin {
 			return ccPrivilege, 0
 		}
@@ -312,6 +312,7 @@ func (b *BMC) app(s *session, cmd byte, d, out []byte) (byte, int) {
 			b.drop(b.serial.holder.id)
 		}
 		b.report(BMCRestarts, "")
+		b.restartController()
 		return ok, 0
 	case 0x04:
 		return ok, copy(out, []byte{0x55, 0})

@@ -23,7 +23,8 @@ type Config struct {
 	Loss        float64           // share of datagrams lost, each way
 	Dead        float64           // share of BMCs that never answer
 	Faults      map[Fault]float64 // share of BMCs with each fault
-	Hurry       float64           // divides the durations of power and console faults, for tests; 0 = 1
+	Profile     Profile           // how long the machines take; zero = no time
+	Hurry       float64           // divides the times of the profile, and those of power and console faults, for tests; 0 = 1
 	Seed        int64
 	Control     string // loopback address of the control API, "" = none
 	Sessions    int    // session slots of a BMC

@@ -20,6 +20,8 @@
 // comes from Config.Seed. The control API offers the same over HTTP, on loopback only: GET / (summary), GET /bmcs/{i} (state and
 // 64 of the last commands; Get Chassis Status is only counted), and PUT /bmcs/{i} with the keys of [ControlHelp].
 //
+// With Config.Profile, machines take as long as real ones. A machine has a timer only while it shuts down.
+//
 // BMCs can exchange their addresses, and machines can get other boards, GUIDs and serial numbers (identity.go).
 //
 // Each BMC has Serial over LAN with a toy shell behind it, and faults of its own for that (SOLFault).

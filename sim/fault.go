@@ -282,4 +282,4 @@ func (b *BMC) badLogin() {
 func (b *BMC) lockedOut() bool { return b.fault == Lockout && time.Now().Before(b.lockedTill) }
 
 // seemsOn is what Get Chassis Status says.
-func (b *BMC) seemsOn() bool { return b.power || time.Now().Before(b.onTill) }
+func (b *BMC) seemsOn() bool { return b.showsOn() || time.Now().Before(b.onTill) }

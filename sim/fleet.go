@@ -221,15 +221,18 @@ func (f *Fleet) receive(in, out *udpbatch.Msg) int {
 	return f.dispatch(out, fault, delay)
 }
 
-// delay is the BMC's latency. The BMC is locked.
-func (b *BMC) delay() time.Duration {
+// delay is the BMC's latency over IPMI. The BMC is locked.
+func (b *BMC) delay() time.Duration { return b.delayWithin(b.f.cfg.Profile.IPMI) }
+
+// delayWithin is the BMC's latency over the protocol that a span of the profile describes.
+func (b *BMC) delayWithin(s Span) time.Duration {
 	if b.latency != nil {
 		return *b.latency
 	}
 	if b.isBlade() { // the fleet's latency is that of the network, and so of its controller
 		return 0
 	}
-	return b.f.cfg.Latency
+	return cmp.Or(b.Takes(s), b.f.cfg.Latency)
 }
 
 // dispatch applies loss, fault and latency to an outgoing datagram; it returns 1 when out is to be sent at once.

@@ -34,7 +34,7 @@ func (b *BMC) changedWithin(d time.Duration) bool {
 }
 
 // isAway reports whether the BMC is silent for a while.
-func (b *BMC) isAway() bool { return !b.trouble.away.IsZero() && time.Now().Before(b.trouble.away) }
+func (b *BMC) isAway() bool { return pending(b.trouble.away) || pending(b.backAt) }
 
 // any picks one of the completion codes by the seed.
 func (b *BMC) any(codes ...byte) byte { return codes[b.f.rnd.Intn(len(codes))] }

@@ -22,9 +22,10 @@ func (f *Fleet) Index(a netip.Addr) (int, bool) {
 	return 0, false
 }
 
-// Condition is how a BMC treats requests, whatever their protocol.
+// Condition is how a BMC treats the requests of that protocol.
 type Condition struct {
 	Dead, LoseReplies bool
+	ShowsOn           bool // the power state that it reports, which can lag behind the machine
 	Latency           time.Duration
 	Password          string
 	Boots             int       // how often the machine has started
@@ -35,7 +36,10 @@ type Condition struct {
 func (b *BMC) Condition() Condition {
 	b.mu.Lock()
 	defer b.mu.Unlock()
-	return Condition{Dead: b.dead, LoseReplies: b.mute, Latency: b.delay(), Password: string(b.password()), Boots: b.boots, Cut: b.cut}
+	return Condition{
+		Dead: b.dead || pending(b.backAt), LoseReplies: b.mute, ShowsOn: b.showsOn(), Latency: b.delayWithin(b.f.cfg.Profile.Redfish),
+		Password: string(b.password()), Boots: b.boots, Cut: b.cut,
+	}
 }
 
 // Control executes and logs a chassis command ("power on", "power off", "power cycle", "reset", "nmi" or "soft off"), and reports

@@ -112,7 +112,7 @@ func (p *process) told(body []byte) (int, any, *command) {
 		c.then = o.then
 		return http.StatusOK, c.document(), c
 	}
-	m.farm.later(m.farm.cfg.Step, func() { p.does(o, c, *b.Params) })
+	m.farm.later(m.commandTime(name, *b.Params), func() { p.does(o, c, *b.Params) })
 	return http.StatusOK, c.document(), c
 }
 

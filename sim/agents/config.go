@@ -13,12 +13,14 @@ import (
 )
 
 // Config says how machines boot and how their agents behave. All randomness comes from Seed.
+// The fleet's profile goes before Boot and Step.
 type Config struct {
 	BootURL string // server of /boot/mac/MAC; "" = none
 	APIURL  string // fallback for agents when BootURL is unset or does not answer
 	Listen  string // address of all agents, on loopback
 	Boot    time.Duration
 	Step    time.Duration     // duration of a step or another long command
+	Erase   time.Duration     // of the step erase_devices; 0 = as the profile or Step says
 	Speed   float64           // divides the agents' pauses: between heartbeats, between retries and before power off
 	Faults  map[Fault]float64 // share of machines with each fault
 	Seed    int64
@@ -56,6 +58,9 @@ func (c Config) Validate() error {
 	}
 	if c.Boot < 0 || c.Step < 0 {
 		return fmt.Errorf("agents: boot is %s and step is %s: wanted 0 or more", c.Boot, c.Step)
+	}
+	if c.Erase < 0 {
+		return fmt.Errorf("agents: erase is %s: wanted 0 or more", c.Erase)
 	}
 	if !(c.Speed > 0 && c.Speed <= 1e6) {
 		return fmt.Errorf("agents: speed is %v: wanted more than 0, 1 being that of real agents", c.Speed)

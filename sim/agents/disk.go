@@ -47,6 +47,8 @@ func erase(how string) func(*process, fields) (any, *failure) {
 	}
 }
 
+const secureErase = "secure erase"
+
 // eraseMethod is what erase_devices does to an ATA disk that supports secure erase.
 func eraseMethod(f fields) string {
 	options := struct {
@@ -55,7 +57,7 @@ func eraseMethod(f fields) string {
 		Zeros  bool `json:"agent_erase_devices_zeroize"`
 	}{true, 1, true}
 	if f.nodeField("driver_internal_info", &options); options.Secure {
-		return "secure erase"
+		return secureErase
 	}
 	return fmt.Sprintf("shred passes=%d zeros=%t", options.Passes, options.Zeros)
 }

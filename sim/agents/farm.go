@@ -24,6 +24,7 @@ import (
 type Farm struct {
 	cfg      Config
 	fleet    *sim.Fleet
+	profile  sim.Profile // of the fleet
 	machines []machine
 	listener net.Listener
 	server   *http.Server
@@ -72,6 +73,7 @@ func New(cfg Config, fleet *sim.Fleet) (*Farm, error) {
 		return nil, fmt.Errorf("agents: listening on %s: %w; stop what holds the port or choose another", cfg.Listen, err)
 	}
 	f := &Farm{cfg: cfg, fleet: fleet, machines: make([]machine, fleet.Len()), listener: ln, shown: shown, other: other, slots: make(chan struct{}, requests)}
+	f.profile = fleet.Config().Profile
 	f.ctx, f.cancel = context.WithCancel(context.Background())
 	f.client = &http.Client{Transport: &http.Transport{
 		DialContext: cfg.Network.DialContext, MaxIdleConnsPerHost: requests, IdleConnTimeout: 30 * time.Second,

@@ -159,7 +159,7 @@ func (in *installer) erase() {
 			m.reportChange(&m.drives[m.systemDrive])
 		}
 	})
-	m.farm.later(m.farm.cfg.Step, func() {
+	m.farm.later(m.takes(m.farm.profile.ImageWrite, m.farm.cfg.Step), func() {
 		in.script(in.post, func() { m.farm.later(m.farm.cfg.pause(unmountTime), in.unmount) })
 	})
 }

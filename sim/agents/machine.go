@@ -72,7 +72,7 @@ func (f *Farm) Boot(i int, device string) {
 	defer m.mu.Unlock()
 	life := m.end(Firmware)
 	m.boots++
-	f.later(f.cfg.Boot, func() { m.boot(life, device, 0) })
+	f.later(m.takes(f.profile.Boot, f.cfg.Boot), func() { m.boot(life, device, 0) })
 }
 
 // Off implements sim.Machines.

@@ -28,6 +28,7 @@ type BMC struct {
 	index      int
 	machine    *sim.BMC
 	inFlight   atomic.Int32
+	asked      atomic.Int64 // when the last request came, in Unix nanoseconds
 	subscribed atomic.Bool
 	wire       wire
 

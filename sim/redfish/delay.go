@@ -36,6 +36,19 @@ func (b *BMC) applyDue() {
 	})
 }
 
+// answerTime is how long a request takes that arrives now. A BMC that was idle has to gather its data first.
+func (b *BMC) answerTime(latency time.Duration) time.Duration {
+	if b.s.profile.Idle == 0 {
+		return latency
+	}
+	now := time.Now()
+	before := time.Unix(0, b.asked.Swap(now.UnixNano()))
+	if now.Sub(before) > b.s.hurried(b.s.profile.Idle) {
+		return 2 * latency
+	}
+	return latency
+}
+
 func notice(id, message string) answer {
 	return found(object{"@Message.ExtendedInfo": []object{{"MessageId": id, "Message": message, "Severity": "Warning"}}})
 }
@@ -70,7 +83,7 @@ func (c *call) acceptStaged(apply func()) answer {
 // powerState is what the system shows.
 func (c *call) powerState() string {
 	switch {
-	case !c.machine.Power():
+	case !c.machine.Condition().ShowsOn:
 		c.transition = ""
 		return "Off"
 	case c.transition != "":

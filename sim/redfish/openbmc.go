@@ -20,7 +20,11 @@ const PassesOff Fault = "passes-off"
 
 // restartThroughOff begins such a restart, which no shutdown ends.
 func (c *call) restartThroughOff(from netip.AddrPort) {
-	c.after(transitionTime, func() { c.machine.Control("soft off", from) })
+	c.after(transitionTime, func() {
+		if c.machine.Control("soft off", from) {
+			c.machine.SetPower(false) // a profile's shutdown would outlast the start below
+		}
+	})
 	c.after(3*transitionTime, func() { c.machine.Control("power on", from) })
 }
 

@@ -45,6 +45,7 @@ func (c *call) report(kind sim.EventKind, detail string) {
 func (c *call) restartBMC() {
 	c.report(sim.BMCRestarts, "")
 	c.reboot(restartTime)
+	c.machine.RestartController()
 }
 
 type answer struct {
@@ -95,7 +96,7 @@ func (s *Server) serve(w http.ResponseWriter, r *http.Request) {
 		return
 	}
 	flying := b.inFlight.Add(1)
-	time.Sleep(condition.Latency)
+	time.Sleep(b.answerTime(condition.Latency))
 	sled := b.forward(r)
 	if sled == nil {
 		b.inFlight.Add(-1)

@@ -25,6 +25,7 @@ import (
 type Server struct {
 	cfg       Config
 	fleet     *sim.Fleet
+	profile   sim.Profile // of the fleet
 	bmcs      []BMC
 	routes    map[*vendor]routes
 	listener  net.Listener
@@ -48,7 +49,7 @@ func New(cfg Config, fleet *sim.Fleet) (*Server, error) {
 			return nil, fmt.Errorf("sim: listening for Redfish on TCP %s: %w; stop what holds the port or choose another with --redfish", cfg.Listen, err)
 		}
 	}
-	s := &Server{cfg: cfg, fleet: fleet, bmcs: make([]BMC, fleet.Len()), routes: map[*vendor]routes{}, authority: ca}
+	s := &Server{cfg: cfg, fleet: fleet, profile: fleet.Config().Profile, bmcs: make([]BMC, fleet.Len()), routes: map[*vendor]routes{}, authority: ca}
 	if s.listener = (listener{ln, s}); !cfg.Plain {
 		s.listener = tls.NewListener(s.listener, &tls.Config{GetConfigForClient: s.tlsConfig})
 	}

@@ -34,6 +34,7 @@ type task struct {
 	looks     int      // how often it was asked for
 
 	takes     time.Duration // 0 = taskTime
+	bios      bool          // it writes a BIOS
 	downloads bool          // Dell's job has yet to fetch its image
 	dell      bool          // it shows the state of its job
 }
@@ -228,6 +229,8 @@ func (b *BMC) duration(t *task) time.Duration {
 	switch {
 	case t.takes > 0:
 		return cmp.Or(b.flashTimes.Boot, b.s.hurried(t.takes))
+	case t.bios:
+		return cmp.Or(b.flashTimes.Task, b.machine.Takes(b.s.profile.BIOSUpdate), b.s.hurried(taskTime))
 	case t.writes:
 		return cmp.Or(b.flashTimes.Task, b.s.hurried(taskTime))
 	default:

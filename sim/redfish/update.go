@@ -77,18 +77,19 @@ func (c *call) install(name string) answer {
 	if a, started := c.installLate(install, own); started {
 		return a
 	}
+	bios := installed == &c.biosVersion
 	switch {
 	case own:
 		return c.start(&task{writes: true, apply: func() { install(); c.restartBMC(); c.afterOwnUpdate() }}, false)
 	case c.fault == WritesInBoot:
 		a := idle(message("Update.1.0.AwaitToUpdate", "The image is installed in the next boot."))
 		if a.status == http.StatusAccepted {
-			c.schedule(&task{writes: true, hidden: true, apply: install}, true)
+			c.schedule(&task{writes: true, bios: bios, hidden: true, apply: install}, true)
 		}
 		return a
 	case c.staged:
-		return c.start(&task{writes: true, apply: install}, true)
+		return c.start(&task{writes: true, bios: bios, apply: install}, true)
 	default:
-		return c.start(&task{writes: true, apply: func() { c.atBoot(install) }}, false)
+		return c.start(&task{writes: true, bios: bios, apply: func() { c.atBoot(install) }}, false)
 	}
 }

@@ -35,6 +35,7 @@ func (a *simAgents) register(c *cobra.Command) {
 	f.StringVar(&a.cfg.Listen, "agents-listen", a.cfg.Listen, "loopback address at which all agents answer")
 	config.DurationFlag(f, &a.cfg.Boot, "agent-boot", "time from power on to the boot script")
 	config.DurationFlag(f, &a.cfg.Step, "agent-step", "time that each step takes")
+	config.DurationFlag(f, &a.cfg.Erase, "agent-erase", "time that the step erase_devices takes, like 9h")
 	f.Float64Var(&a.cfg.Speed, "agent-speed", a.cfg.Speed, "divide the agents' pauses between heartbeats and retries by this factor")
 	f.StringToStringVar(&a.faults, "agent-fault", nil, "shares of agents with a fault each, like dies=0.1,late=0.01 (listed above)")
 	_ = c.RegisterFlagCompletionFunc("agent-fault", completeShares(agents.Faults())) // the flag is there

@@ -27,6 +27,7 @@ func New() *cobra.Command {
 	var faults, solFaults, bridgeFaults map[string]string
 	var ramdisk simAgents
 	var rf simRedfish
+	var profile simProfile
 	var nodesFile, replayFile string
 	var mixed bool
 	c := &cobra.Command{
@@ -35,7 +36,7 @@ func New() *cobra.Command {
 
 BMC number i (from 0) answers at address-base + i, all on one UDP socket; its machine is off at first. Which BMCs are
 dead is fixed by the seed. Datagrams whose destination is outside 127.0.0.0/8 are dropped.
-
+` + profileHelp + `
 With --control, a small HTTP API inspects and changes the BMCs directly. GET / shows totals, and GET /bmcs/3 shows
 one BMC with its last 64 commands. PUT /bmcs/3 takes a JSON object with any of these keys:
 ` + sim.ControlHelp + `
@@ -83,6 +84,9 @@ and {"fault":NAME}. Faults for that and --agent-fault:
 			if cfg.Blades > 0 && rf.cfg.Listen != "" {
 				return cmdutil.Usagef("--blades with --redfish: wanted one of them, because only IPMI bridges")
 			}
+			if err := profile.apply(c.Flags(), &cfg, &ramdisk.cfg); err != nil {
+				return cmdutil.Usage(err)
+			}
 			if err := cfg.Validate(); err != nil {
 				return cmdutil.Usage(err)
 			}
@@ -121,6 +125,7 @@ and {"fault":NAME}. Faults for that and --agent-fault:
 	f.StringVar(&cfg.Control, "control", cfg.Control, "loopback address of the control API, none when empty")
 	f.StringVar(&nodesFile, "nodes-file", "", "write all machines to this file, for their enrolment")
 	f.StringVar(&replayFile, "replay", "", "serve the machine that is recorded in this file")
+	profile.register(c)
 	ramdisk.register(c)
 	rf.register(c)
 	return c
