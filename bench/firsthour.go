@@ -48,26 +48,15 @@ func FirstHour(ctx context.Context, cfg FirstHourConfig) (*Report, error) {
 	}
 
 	h := firstHour{cfg, newReport("first-hour", cfg.Machines, cfg.Rounds)}
-	type release struct{ name, binary string }
-	order := []release{{us, cfg.Self}}
-	other := "beside: " + filepath.Base(cfg.Beside)
-	if cfg.Beside != "" {
-		order = append(order, release{other, cfg.Beside})
-	}
-
-	for round := range cfg.Rounds {
-		for _, x := range order {
-			if err := h.turn(ctx, round, x.name, x.binary); err != nil {
-				return nil, fmt.Errorf("%s: %w", x.name, err)
-			}
-		}
-		slices.Reverse(order) // nobody always follows the other's writes to the disk
+	err := h.takeTurns(func(name string, site firsthour.Config) error { return h.measureSteps(ctx, name, site) })
+	if err != nil {
+		return nil, err
 	}
 
 	r := h.report
 	r.sum()
 	for _, step := range []string{firsthour.Enroll, firsthour.Verify, firsthour.SwitchOn, firsthour.Rest, wholeSequence} {
-		ours, theirs := r.find(us+", "+step), r.find(other+", "+step)
+		ours, theirs := r.find(us+", "+step), r.find(h.besideName()+", "+step)
 		r.compare(ours, r.find(bareCommits+", "+step), figCPU)
 		r.compare(ours, theirs, figCPU)
 		r.compare(ours, theirs, figPeak)
@@ -100,20 +89,41 @@ func (c FirstHourConfig) check(ctx context.Context) error {
 	return nil
 }
 
-// turn takes one release through all steps.
-func (h firstHour) turn(ctx context.Context, round int, name, binary string) error {
-	dir, err := os.MkdirTemp(h.Dir, "site")
-	if err != nil {
-		return err
-	}
-	if !h.KeepData {
-		defer func() { _ = os.RemoveAll(dir) }() // the caller removes what is left
+func (c FirstHourConfig) besideName() string { return "beside: " + filepath.Base(c.Beside) }
+
+// takeTurns measures each release in each round, on a site of its own.
+func (h firstHour) takeTurns(measure func(name string, site firsthour.Config) error) error {
+	type release struct{ name, binary string }
+	order := []release{{us, h.Self}}
+	if h.Beside != "" {
+		order = append(order, release{h.besideName(), h.Beside})
 	}
 
-	result, err := firsthour.Run(ctx, firsthour.Config{
-		Binary: binary, Dir: dir, Machines: h.Machines, Calm: h.Calm,
-		Say: func(step string) { h.say("round %d of %d, %s: %s", round+1, h.Rounds, name, step) },
-	})
+	for round := range h.Rounds {
+		for _, x := range order {
+			dir, err := os.MkdirTemp(h.Dir, "site")
+			if err != nil {
+				return err
+			}
+			err = measure(x.name, firsthour.Config{
+				Binary: x.binary, Dir: dir, Machines: h.Machines, Calm: h.Calm,
+				Say: func(step string) { h.say("round %d of %d, %s: %s", round+1, h.Rounds, x.name, step) },
+			})
+			if !h.KeepData {
+				_ = os.RemoveAll(dir) // the caller removes what is left
+			}
+			if err != nil {
+				return fmt.Errorf("%s: %w", x.name, err)
+			}
+		}
+		slices.Reverse(order) // nobody always follows the other's writes to the disk
+	}
+	return nil
+}
+
+// measureSteps takes one release through all steps.
+func (h firstHour) measureSteps(ctx context.Context, name string, site firsthour.Config) error {
+	result, err := firsthour.Run(ctx, site)
 	if err != nil {
 		return err
 	}
@@ -131,7 +141,7 @@ func (h firstHour) turn(ctx context.Context, round int, name, binary string) err
 	if name != us {
 		return nil
 	}
-	return h.measureBareCommits(ctx, dir, result.Steps)
+	return h.measureBareCommits(ctx, site.Dir, result.Steps)
 }
 
 // row returns the row of a contender's step, and adds it in the first round.

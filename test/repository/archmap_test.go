@@ -214,7 +214,7 @@ var house = map[string]place{
 	"bench/internal/outside":   {4, []string{"client", "conductor/clusterkey", "node", "sim", "sim/redfish"}, "measures any service with Ironic's API, through that API and at simulated BMCs"},
 	"bench/internal/deployed":  {4, []string{"client", "conductor/certs"}, "runs conductors as processes, and knows them only by their flags and their API"},
 	"bench/internal/badday":    {4, []string{"bench/internal/slowdisk", "client", "conductor/clusterkey", "sim"}, "overloads conductors of any release, and knows them only by their flags, API and metrics"},
-	"bench/internal/firsthour": {4, []string{"client", "sim"}, "knows a conductor of any release only by its commands, API and metrics"},
+	"bench/internal/firsthour": {4, []string{"client", "node", "sim", "sim/agents", "sim/redfish"}, "knows a conductor of any release only by its commands, API and metrics"},
 	"bench/internal/slowdisk":  {0, nil, "delays the syncs of any program"},
 	"bench/internal/fill":      {4, append([]string{"client", "conductor"}, contracts...), "gives a conductor's nodes that data, and measures nothing"},
 

@@ -67,7 +67,11 @@ func (s *site) cpu() (seconds float64, _ error) {
 
 func (s *site) watchMemory(ctx context.Context) {
 	for ctxtime.Sleep(ctx, 100*time.Millisecond) {
-		status, _ := s.proc.NewStatus() // the running step notices a conductor that has ended
-		s.peakMemory.Store(max(s.peakMemory.Load(), int64(status.RssAnon)))
+		s.noteMemory()
 	}
+}
+
+func (s *site) noteMemory() {
+	status, _ := s.proc.NewStatus() // the running step notices a conductor that has ended
+	s.peakMemory.Store(max(s.peakMemory.Load(), int64(status.RssAnon)))
 }

@@ -8,6 +8,8 @@
 //
 //	result, err := firsthour.Run(ctx, firsthour.Config{Binary: ferrite, Dir: empty, Machines: 50_000, Calm: 45 * time.Second, Say: log})
 //
+// RunPhases is for machines that take time. It also shuts down, cleans and deploys, and counts failed nodes instead of ending at the first.
+//
 // # Concurrency
 //
 // One run at a time, or they measure each other. The machines are simulated in the caller's process.

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"ferrite/internal/ctxtime"
+	"ferrite/sim"
 )
 
 // Config describes a run.
@@ -18,6 +19,13 @@ type Config struct {
 	Machines int
 	Calm     time.Duration // the conductor is at rest when it has used less than RestShare for so long
 	Say      func(step string)
+
+	// These are for RunPhases.
+	Profile sim.Profile
+	Hurry   float64 // divides its times
+	Redfish bool
+	Phases  []string
+	Limit   time.Duration // of a phase
 }
 
 // The names of the steps.

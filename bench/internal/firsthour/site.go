@@ -5,9 +5,8 @@ package firsthour
 
 import (
 	"context"
-	"encoding/json"
 	"fmt"
-	"os"
+	"io"
 	"path/filepath"
 	"slices"
 	"sync/atomic"
@@ -33,6 +32,9 @@ type site struct {
 	api        string      // its URL
 	started    time.Time
 	peakMemory atomic.Int64
+	starts     starts
+	image      string   // its URL; "" = the machines have no agents
+	bootFlags  []string // of the conductor, for agents
 }
 
 func (s *site) start(ctx context.Context) error {
@@ -48,7 +50,7 @@ func (s *site) start(ctx context.Context) error {
 	s.api = "http://" + lone.API
 	s.started = time.Now()
 
-	args := append([]string{"serve", "--notification-level", "info"}, lone.Flags()...)
+	args := slices.Concat([]string{"serve", "--notification-level", "info"}, lone.Flags(), s.bootFlags)
 	s.conductor, err = launch.Start(launch.Command(s.Binary, args...), lone.Dir+".log")
 	if err != nil {
 		return err
@@ -65,39 +67,20 @@ func (s *site) start(ctx context.Context) error {
 	return err
 }
 
-func (s *site) startMachines(ctx context.Context) error {
-	port, err := launch.Port("127.0.0.1")
-	if err != nil {
-		return err
-	}
-	cfg := sim.Defaults()
-	cfg.BMCs = s.Machines
-	cfg.Listen = fmt.Sprint("0.0.0.0:", port)
-	s.machines, err = sim.New(cfg)
-	if err != nil {
-		return err
-	}
-	for i := range s.Machines {
-		s.machines.BMC(i).SetPower(false)
-	}
-	go func() { _ = s.machines.Run(ctx) }() // a failure shows as silent BMCs
-
-	list, err := json.Marshal(map[string]any{"nodes": s.machines.Nodes()})
-	if err != nil {
-		return err
-	}
-	return os.WriteFile(s.nodesFile(), list, 0o600)
-}
-
 func (s *site) nodesFile() string { return filepath.Join(s.Dir, "nodes.json") }
 
 // command runs one of "ferrite node".
 func (s *site) command(ctx context.Context, args ...string) error {
 	ctx, cancel := context.WithTimeout(ctx, commandTime)
 	defer cancel()
+	return s.commandTo(ctx, nil, args)
+}
 
-	args = slices.Concat([]string{"node"}, args, []string{"--yes", "--api", s.api})
-	p, err := launch.Start(launch.Command(s.Binary, args...), "")
+// commandTo is command without a limit of its own. If stdout is nil, that output is part of the error.
+func (s *site) commandTo(ctx context.Context, stdout io.Writer, args []string) error {
+	cmd := launch.Command(s.Binary, slices.Concat([]string{"node"}, args, []string{"--yes", "--api", s.api})...)
+	cmd.Stdout = stdout
+	p, err := launch.Start(cmd, "")
 	if err != nil {
 		return err
 	}

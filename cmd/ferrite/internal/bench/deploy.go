@@ -4,6 +4,7 @@
 package bench
 
 import (
+	"cmp"
 	"context"
 	"time"
 
@@ -16,7 +17,8 @@ import (
 func newDeploy(env *cmdutil.Env) *cobra.Command {
 	cfg := bench.DeployConfig{}
 	f := benchFlags{env: env}
-	var scenario string
+	var profile profileFlags
+	var scenario, beside string
 	var boot time.Duration
 	name, measure := "deploy", bench.Deploy
 	c := &cobra.Command{
@@ -32,11 +34,23 @@ owns a third of the running deployments.
 conductor that serves the image from its cache. It counts Neutron's writes and Glance's downloads, and compares the CPU.
 
 --scenario fast-track takes machines whose boot lasts --boot from manageable through inspection and cleaning to active, in turns
-with and without deploy.fast_track, and compares the times.`,
+with and without deploy.fast_track, and compares the times.
+
+--profile realistic replaces the scenarios. It runs "node provision provide" and "node deploy" for all machines, with --wait and at
+their default pace, and reports them as "ferrite bench first-hour" does with that profile.`,
 		Example: "  ferrite bench deploy --bmcs 100\n  ferrite bench deploy --bmcs 1000 --rounds 1 --out bench/results",
 		PreRunE: func(c *cobra.Command, _ []string) error {
 			if err := cmdutil.OneOf("scenario", scenario, "install", "waiting", "takeover", "cloud", "fast-track"); err != nil {
 				return err
+			}
+			if err := cmp.Or(profile.check(c, "beside"), checkBeside(beside)); err != nil {
+				return err
+			}
+			if profile.name != "" {
+				if scenario != "install" {
+					return cmdutil.Usagef("--scenario %s with --profile: wanted one of them", scenario)
+				}
+				return nil
 			}
 			switch scenario {
 			case "waiting":
@@ -54,6 +68,10 @@ with and without deploy.fast_track, and compares the times.`,
 			return f.check(c, name, cfg.BMCs)
 		},
 		RunE: func(c *cobra.Command, _ []string) error {
+			if profile.name != "" {
+				profile.cfg.Phases = []string{"provide", "deploy"}
+				return profile.run(c, &f, bench.FirstHourConfig{Machines: cfg.BMCs, Rounds: cfg.Rounds, Beside: beside})
+			}
 			return f.run(c, name, cfg.BMCs, func(ctx context.Context, at place, p bench.Progress) (*bench.Report, error) {
 				cfg.Self, cfg.Dir, cfg.Progress = at.self, at.dir, p
 				return measure(ctx, cfg)
@@ -61,6 +79,8 @@ with and without deploy.fast_track, and compares the times.`,
 		},
 	}
 	f.add(c)
+	profile.add(c)
+	c.Flags().StringVar(&beside, "beside", "", "with --profile: binary of another release, which is measured too")
 	c.Flags().StringVar(&scenario, "scenario", "install", "install, waiting, takeover, cloud or fast-track")
 	c.Flags().DurationVar(&boot, "boot", 8*time.Second, "how long a machine takes to boot in scenario fast-track")
 	c.Flags().DurationVar(&cfg.For, "for", 3*time.Minute, "length of a round of scenario waiting; an agent's heartbeats are up to 3 minutes apart")
