@@ -14,8 +14,8 @@ import (
 	"ferrite/node"
 )
 
-// maxSensorReads is how many machines are read on behalf of requests at once; more wait.
-const maxSensorReads = 64
+// maxSensorReads is how many machines are read on behalf of requests at once; more wait. It leaves room beside one command.
+const maxSensorReads = 1024
 
 // longestRead bounds one such reading, the wait for its turn included. It has thousands of requests, each with retries of its own.
 const longestRead = 15 * time.Minute

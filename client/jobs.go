@@ -16,7 +16,7 @@ import (
 // JobOptions set the pace of a bulk job. A zero field means the default, or for a retry the value of the first job.
 type JobOptions struct {
 	UUID        string  `json:"uuid,omitempty"`         // of the new job; if set, repeating the call gives 409 and no second job
-	Concurrency int     `json:"concurrency,omitempty"`  // nodes in progress at once; default 64
+	Concurrency int     `json:"concurrency,omitempty"`  // nodes that hold a place at once; by default the work decides
 	WaveSize    int     `json:"wave_size,omitempty"`    // nodes that must finish before the next ones start; default all
 	Interval    float64 `json:"interval,omitempty"`     // seconds between waves
 	MaxFailures *int    `json:"max_failures,omitempty"` // failures that are tolerated; default any number

@@ -125,7 +125,7 @@ func TestJobVerbs(t *testing.T) {
 		{`"verb":"delete","selector":"*","dryrun":true`, "Unexpected arguments: dryrun"},
 		{`"verb":"delete","selector":"*","target":"n1"`, "takes no target"},
 		{`"verb":"delete","selector":"*","interval":5`, "wanted a wave_size"},
-		{`"verb":"delete","selector":"*","concurrency":0`, "from 1 to 1024"},
+		{`"verb":"delete","selector":"*","concurrency":0`, "from 1 to 10000"},
 		{`"verb":"delete","selector":"n* !n22"`, "no such node"},
 		{`"verb":"reboot"`, "Invalid verb"},
 		{`"verb":"power","target":"on"`, "power on"},

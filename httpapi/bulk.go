@@ -77,7 +77,7 @@ func createJob(r *request) error {
 	if err != nil {
 		return err
 	}
-	job := &inventory.Job{Spec: inventory.JobSpec{Concurrency: defaultConcurrency, MaxFailures: -1, Wait: true}}
+	job := &inventory.Job{Spec: inventory.JobSpec{DefaultPace: true, MaxFailures: -1, Wait: true}}
 	body, err := parseJobAction(&job.Spec, args)
 	if err != nil {
 		return err
@@ -171,6 +171,7 @@ func (r *request) prepareJob(job *inventory.Job, body string, args map[string]an
 	if err := parseJobOptions(&job.Spec, args); err != nil {
 		return err
 	}
+	r.setPace(&job.Spec, args)
 	job.UUID = uuid.NewString()
 	if v := args["uuid"]; v != nil { // lets a client repeat a POST whose answer was lost
 		id, _ := v.(string)
@@ -210,6 +211,7 @@ func (r *request) startJob(job *inventory.Job, body string, targets []inventory.
 	if err := bindToSeen(&job.Spec, args, targets, machines); err != nil {
 		return err
 	}
+	targets = r.arrange(&job.Spec, targets)
 	r.tell("job", job.UUID, "action", job.Spec.Verb, "target", job.Spec.Target, "nodes", len(targets), "dry_run", job.Spec.DryRun)
 	if err := r.storeJob(job, body, targets); err != nil {
 		return err

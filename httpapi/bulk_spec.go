@@ -11,19 +11,18 @@ import (
 	"time"
 
 	"ferrite/internal/prose"
+	"ferrite/internal/shared/pace"
 	"ferrite/inventory"
 	"ferrite/inventory/wire"
 	"ferrite/node"
 )
 
-// Bounds and defaults of a job.
+// Bounds of a job.
 const (
-	maxJobNodes        = 100_000
-	maxJobBody         = 256 << 10 // bytes; it is sealed into one log entry
-	maxFieldTerms      = 8 << 10   // bytes; each step of a job rewrites them
-	maxConcurrency     = 1024
-	defaultConcurrency = 64
-	shownSelector      = 500 // bytes
+	maxJobNodes   = 100_000
+	maxJobBody    = 256 << 10 // bytes; it is sealed into one log entry
+	maxFieldTerms = 8 << 10   // bytes; each step of a job rewrites them
+	shownSelector = 500       // bytes
 )
 
 // jobOptions are the keys that a new job and a retry have in common.
@@ -117,7 +116,7 @@ func patchJobBody(_ string, _ map[string]any, patch any) (any, error) {
 // parseJobOptions overwrites the options that are given.
 func parseJobOptions(spec *inventory.JobSpec, in map[string]any) error {
 	err := cmp.Or(
-		intOption(in, "concurrency", 1, maxConcurrency, &spec.Concurrency),
+		intOption(in, "concurrency", 1, pace.Most, &spec.Concurrency),
 		intOption(in, "wave_size", 0, maxJobNodes, &spec.WaveSize),
 		intOption(in, "max_failures", 0, maxJobNodes, &spec.MaxFailures),
 		secondsOption(in, "interval", &spec.Interval),

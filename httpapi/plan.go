@@ -37,6 +37,7 @@ func showPlan(r *request) error {
 	if err != nil {
 		return err
 	}
+	_ = parseJobOptions(&spec, args)      // the job reports a wrong option
 	spec.DryRun = args["dry_run"] == true // it changes the sentences, and has BMCs asked for firmware writes
 	if err := r.authorizeJob(spec, body); err != nil {
 		return err
@@ -56,6 +57,7 @@ func showPlan(r *request) error {
 	if err != nil {
 		return err
 	}
+	plan.Warnings = append(plan.Warnings, waveWarnings(spec, len(targets), plan.InUse)...)
 	plan.Warnings = append(plan.Warnings, baselinejob.Remarks(targets)...)
 	plan.Warnings = append(plan.Warnings, reviewSelector(text, r.s.fieldsFor(r.who), r.s.cfg.Reader)...)
 	r.unchanged = true

@@ -8,6 +8,7 @@ import (
 	"strings"
 	"time"
 
+	"ferrite/internal/bitset"
 	"ferrite/node"
 )
 
@@ -48,7 +49,7 @@ type JobSpec struct {
 	Selector    string        // see SetSelector
 	Verb        string        // JobPower ...
 	Target      string        // power target, provision verb, or "on" or "off" for maintenance
-	Concurrency int           // nodes in progress at once
+	Concurrency int           // nodes that hold a place at once
 	WaveSize    int           // nodes that must finish before the next ones start; 0 = a single wave
 	Interval    time.Duration // pause between waves
 	MaxFailures int           // failed and unconfirmed nodes that are tolerated; negative = any number
@@ -56,6 +57,8 @@ type JobSpec struct {
 	Wait        bool          // a node is finished when its operation ends, not when its request is accepted
 	DryRun      bool
 	ExpectInUse *int `json:",omitempty"` // machines in use that its creator expects to lose, for display; Counted says whether that is checked
+
+	DefaultPace bool `json:",omitzero"` // its creator has set no pace, so its work decides; from cluster version 7 on
 }
 
 // UpdatesFirmware reports whether the job has the verb JobFirmware in the API.
@@ -81,7 +84,7 @@ func (s *JobSpec) FieldTerms() string {
 	return withoutBaseline(terms)
 }
 
-// Job sends one request to many nodes. Its size does not depend on their number, because each step rewrites it.
+// Job sends one request to many nodes. Each step rewrites it, so it has at most a bit for each of them.
 type Job struct {
 	UUID      string
 	Spec      JobSpec
@@ -100,10 +103,13 @@ type Job struct {
 
 	Total       int
 	Started     int   // nodes start in order: those below this index have a JobItem
-	Running     []int // indexes of the started nodes that have no result yet
+	Running     []int // indexes of the started nodes that hold a place, in rising order
 	Succeeded   int
 	Failed      int
 	Unconfirmed int
+
+	// Placeless has the indexes of the accepted nodes that have given their place to another, and have no result yet.
+	Placeless bitset.Set `json:",omitempty"`
 
 	CreatedAt, UpdatedAt, FinishedAt time.Time
 }
@@ -112,7 +118,17 @@ type Job struct {
 func (j *Job) Clone() *Job {
 	c := *j
 	c.Running = slices.Clone(j.Running)
+	c.Placeless = slices.Clone(j.Placeless)
 	return &c
+}
+
+// UnderWay counts the started nodes that have no result yet.
+func (j *Job) UnderWay() int { return len(j.Running) + j.Placeless.Len() }
+
+// IsUnderWay reports whether the target of an index is one of those.
+func (j *Job) IsUnderWay(index int) bool {
+	_, holdsPlace := slices.BinarySearch(j.Running, index)
+	return holdsPlace || j.Placeless.Has(index)
 }
 
 // TooManyFailures reports whether the job must start no more nodes. A dry run checks all of them.
@@ -164,6 +180,8 @@ type JobTarget struct {
 	Free bool `json:",omitzero"` // F3: it was available when the job was created, and must be so afterwards
 
 	ChildrenInUse int `json:",omitempty"` // J7: how many other machines in use its request may stop
+
+	Subnet string `json:",omitempty"` // of its BMC, if the subnets of its job take turns
 
 	Changes []byte `json:",omitempty"` // J8: which parts of its baseline the job may change here, as a set of bits
 	First   bool   `json:",omitzero"`  // J8: it tries these changes for its model

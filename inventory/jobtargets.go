@@ -5,7 +5,6 @@ package inventory
 
 import (
 	"fmt"
-	"slices"
 
 	"ferrite/node"
 )
@@ -18,7 +17,7 @@ const JobPageSize = 1000
 // Pending reports whether the job has yet to finish the target of an index.
 func (j *Job) Pending(index int) bool {
 	startsMore := j.State == JobRunning || j.State == JobCreating
-	return index >= j.Started && startsMore || slices.Contains(j.Running, index)
+	return index >= j.Started && startsMore || j.IsUnderWay(index)
 }
 
 // Endangers reports whether repeating the job's request could harm a machine that is in use against its record. An active node is

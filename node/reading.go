@@ -75,6 +75,7 @@ type (
 		Hint   bool
 		Health bool     `json:",omitempty"`
 		Seen   bool     `json:",omitempty"` // asks only when the nodes' problems were last seen
+		Silent bool     `json:",omitempty"` // asks only which of the nodes' BMCs are known not to answer
 		Nodes  []string `json:",omitempty"` // UUIDs of further nodes of the same conductor to report on
 		// BMCs have reported an event; that conductor may know some of them by host name.
 		BMCs []netip.Addr `json:",omitempty"`
@@ -87,6 +88,8 @@ type (
 		Health map[string]Health `json:",omitempty"`
 		// Seen holds the requested times by UUID and by the problem's ID.
 		Seen map[string]map[string]time.Time `json:",omitempty"`
+		// Silent holds the requested UUIDs.
+		Silent []string `json:",omitempty"`
 	}
 )
 

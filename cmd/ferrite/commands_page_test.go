@@ -78,7 +78,7 @@ func TestCommandsPage(t *testing.T) {
 	assert.NotContains(t, page.String(), "ferrite bench worker", "a hidden command")
 	assert.NotContains(t, page.String(), "--scrub-rate-mb", "a setting")
 	assert.Equal(t, 1, strings.Count(page.String(), shared.Lookup("ca-file").Usage), "a shared flag")
-	assert.Contains(t, page.String(), "--fanout (default 16)", "a shared flag with another default")
+	assert.Contains(t, page.String(), "--wave-size (default 1)", "a shared flag with another default")
 }
 
 // sharedFlags returns the flags that many commands describe alike. Of several with one name, it takes the most frequent.

@@ -10,8 +10,8 @@
 //
 // # Concurrency
 //
-// Jobs may be used by several goroutines. A running job has one goroutine that commits its progress in batches, one that
-// watches the log, and one for each node in progress.
+// Jobs may be used by several goroutines. A running job has one goroutine that commits its progress in batches, two that
+// await the ends of operations, and one for each node whose request is not yet accepted.
 //
 // # Failure
 //

@@ -40,7 +40,7 @@ func (s *Jobs) Results(j *inventory.Job, from, limit int, states ...inventory.It
 	// Progress displays poll for the running nodes, and the job's record lists them.
 	onlyRunning := slices.Equal(states, []inventory.ItemState{inventory.ItemRunning})
 	for first := from - from%pageSize; first < j.Total && len(out) < limit; first += pageSize {
-		if onlyRunning && !slices.ContainsFunc(j.Running, func(i int) bool { return i/pageSize == first/pageSize }) {
+		if onlyRunning && !hasRunning(j, first) {
 			continue
 		}
 		targets, err := s.page(j.UUID, first)
@@ -61,6 +61,16 @@ func (s *Jobs) Results(j *inventory.Job, from, limit int, states ...inventory.It
 	return out, nil
 }
 
+// hasRunning reports whether the page that begins at an index has a node under way.
+func hasRunning(j *inventory.Job, first int) bool {
+	for i := first; i < min(first+pageSize, j.Started); i++ {
+		if j.IsUnderWay(i) {
+			return true
+		}
+	}
+	return false
+}
+
 // items reads the items of one page, by index.
 func (s *Jobs) items(job string, first int) map[int]inventory.JobItem {
 	items := map[int]inventory.JobItem{}
@@ -75,8 +85,8 @@ func (s *Jobs) items(job string, first int) map[int]inventory.JobItem {
 
 // shownItem keeps an item consistent with the counts in j, although the job may have moved on since j was read.
 func shownItem(j *inventory.Job, index int, item inventory.JobItem) inventory.JobItem {
-	switch _, running := slices.BinarySearch(j.Running, index); {
-	case running:
+	switch {
+	case j.IsUnderWay(index):
 		return inventory.JobItem{State: inventory.ItemRunning}
 	case index < j.Started:
 		return item

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"ferrite/internal/ctxtime"
+	"ferrite/internal/shared/pace"
 	"ferrite/inventory"
 	"ferrite/node"
 	"ferrite/persistence"
@@ -23,6 +24,8 @@ const (
 // worker takes one node of a job from its ticket to its result.
 type worker struct {
 	run    *run
+	index  int
+	turn   *pace.Turn
 	target inventory.JobTarget
 	key    persistence.Key // of its item
 	ticket node.Rev        // 0 = the item must be read, because the ticket may have been used
@@ -45,34 +48,75 @@ func (w *worker) refused(status int, refusal *node.Error) result {
 	return r
 }
 
-func (w *worker) work(ctx context.Context) result {
-	job := w.run.resumed
+// work sends the node's request, and has its result reported.
+func (w *worker) work(ctx context.Context) {
+	job, observer := w.run.resumed, w.run.observer
 	if w.target.UUID == "" {
-		return ended(inventory.ItemFailed, http.StatusNotFound, "Node "+w.target.Name+" could not be found.")
+		w.report(ctx, ended(inventory.ItemFailed, http.StatusNotFound, "Node "+w.target.Name+" could not be found."))
+		return
 	}
-	defer w.run.observer.register(w.key.ID, w.target.UUID)()
-	limited := ctx
-	if job.Spec.Timeout > 0 {
-		var cancel context.CancelFunc
-		limited, cancel = context.WithTimeout(ctx, job.Spec.Timeout)
-		defer cancel()
+	if job.State != inventory.JobCanceling && !w.turn.Begin(ctx) {
+		return
 	}
-	r := w.send(ctx, limited)
-	if r.State != inventory.ItemAccepted {
-		return r
+
+	waiter, deadline := observer.register(w.key.ID, w.target.UUID), w.deadline()
+	r := w.send(ctx, deadline)
+	if r.State == inventory.ItemAccepted {
+		w.turn.Accepted()
+		r = w.afterAcceptance(ctx)
 	}
-	if !job.Spec.Wait || job.Spec.DryRun || job.Spec.Verb != inventory.JobPower && job.Spec.Verb != inventory.JobProvision {
+	if r.State == inventory.ItemAccepted {
+		w.await(ctx, waiter, deadline)
+		return
+	}
+	observer.forget(waiter)
+	w.report(ctx, r)
+}
+
+// deadline returns the end of a node's time that begins now; zero = it has none.
+func (w *worker) deadline() time.Time {
+	if timeout := w.run.resumed.Spec.Timeout; timeout > 0 {
+		return time.Now().Add(timeout)
+	}
+	return time.Time{}
+}
+
+// afterAcceptance returns the result of an accepted request, which has the state ItemAccepted if its operation must be awaited.
+func (w *worker) afterAcceptance(ctx context.Context) result {
+	spec := w.run.resumed.Spec
+	hasOperation := spec.Verb == inventory.JobPower || spec.Verb == inventory.JobProvision
+	if !spec.Wait || spec.DryRun || !hasOperation {
 		return ended(inventory.ItemSucceeded, 0, "")
 	}
 	if err := w.run.catchUp(ctx); err != nil { // another conductor may have committed the request
 		return result{err: err}
 	}
-	n, done := w.run.observer.await(limited, w.target.UUID)
-	return judge(job, w.run.body, w.target, n, done)
+	return ended(inventory.ItemAccepted, 0, "")
 }
 
-// send gets the request accepted, unless the log says that it already is. limited is ctx with the node's timeout.
-func (w *worker) send(ctx, limited context.Context) result {
+// await leaves the node to the observer.
+func (w *worker) await(ctx context.Context, waiter *waiter, deadline time.Time) {
+	w.run.observer.await(waiter, awaited{
+		deadline: deadline,
+		saw:      func(n *node.Node) { w.turn.Saw(n.ProvisionState, n.CleanStep) },
+		ended:    func(n *node.Node, done bool) { w.report(ctx, judge(w.run.resumed, w.run.body, w.target, n, done)) },
+	})
+}
+
+func (w *worker) report(ctx context.Context, r result) {
+	w.turn.End()
+	r.index, r.FinishedAt = w.index, time.Now().UTC()
+	w.run.tell(ctx, r)
+}
+
+// send gets the request accepted, unless the log says that it already is.
+func (w *worker) send(ctx context.Context, deadline time.Time) result {
+	limited := ctx
+	if !deadline.IsZero() {
+		var cancel context.CancelFunc
+		limited, cancel = context.WithDeadline(ctx, deadline)
+		defer cancel()
+	}
 	job, giveUp := w.run.resumed, time.Now().Add(unavailableFor)
 	for pause := 50 * time.Millisecond; ; pause = min(2*pause, 2*time.Second) {
 		if w.ticket == 0 {
@@ -95,6 +139,15 @@ func (w *worker) send(ctx, limited context.Context) result {
 			r := w.refused(status, refusal)
 			r.atLimit = !job.Spec.DryRun
 			return r
+		case refusal.Limit == node.ConcurrencyLimit:
+			hasRoom := w.turn.AwaitRoom(limited)
+			if w.run.stopped.Load() {
+				return w.untouched(inventory.ItemSkipped, 0, "")
+			}
+			if !hasRoom {
+				return w.refused(status, refusal)
+			}
+			giveUp = time.Now().Add(unavailableFor)
 		case !transient(job.Spec, status, refusal) || time.Now().After(giveUp) || !ctxtime.Sleep(limited, pause):
 			return w.refused(status, refusal)
 		}

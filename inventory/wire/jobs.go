@@ -55,7 +55,7 @@ type JobCounts struct {
 // ShowJob converts a stored job. The request body is left out because it may contain secrets.
 func ShowJob(j *inventory.Job) Job {
 	s := j.Spec
-	c := JobCounts{Total: j.Total, Running: len(j.Running), Succeeded: j.Succeeded, Failed: j.Failed, Unconfirmed: j.Unconfirmed}
+	c := JobCounts{Total: j.Total, Running: j.UnderWay(), Succeeded: j.Succeeded, Failed: j.Failed, Unconfirmed: j.Unconfirmed}
 	if !j.State.Finished() {
 		c.Pending = j.Total - j.Started
 	}

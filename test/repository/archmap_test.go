@@ -123,7 +123,7 @@ var house = map[string]place{
 	"actors":                        {2, append([]string{"node/rules"}, contracts...), "steps the rules, commits, acts; peers meet through interfaces that the user declares"},
 	"actors/internal/sweep":         {2, append([]string{"node/rules"}, contracts...), "asks the rules which readings they need, and decides nothing"},
 	"actors/internal/*":             {2, contracts, "the parts of the actors that need no actor: the power sweep, permits, commands to a BMC, the allocator"},
-	"fleet/bulk":                    {2, contracts, "runs bulk jobs from their records; the API sends each request for it"},
+	"fleet/bulk":                    {2, append([]string{"internal/shared/pace"}, contracts...), "runs bulk jobs from their records; the API sends each request for it"},
 	"client":                        {2, []string{"console/stream", "node"}, "the API from outside: its words, none of the server"},
 	"console":                       {2, contracts, "shares and records serial lines; the actors decide when one opens"},
 	"deploy/direct":                 {2, append([]string{"deploy/configdrive", "deploy/recognize", "deploy/image", "deploy/imageserver", "deploy/imageserver/registry"}, contracts...), "a driver like those of BMCs, whose other side is the agent"},
@@ -131,7 +131,7 @@ var house = map[string]place{
 	"fleet/enroll":                  {2, append([]string{"internal/shared/outlets"}, contracts...), "reads lists of machines and checks them by the tables of the API; it sends nothing"},
 	"fleet/enroll/intake":           {1, append([]string{"inventory/wire"}, rules...), "what enrolling and a takeover write next; pure, so that the search of the rules can play it"},
 	"fleet/enroll/export":           {2, append([]string{"fleet/enroll"}, contracts...), "writes nodes in the columns that enroll reads"},
-	"httpapi":                       {2, contracts, "reads the replica, hands commands over; it does not know that actors exist"},
+	"httpapi":                       {2, append([]string{"internal/shared/pace"}, contracts...), "reads the replica, hands commands over; it does not know that actors exist"},
 	"cluster/routing":               {2, append([]string{"internal/shared/outlets", "cluster"}, contracts...), "a node's owner follows from the live members; it reaches the actors through an interface"},
 	"fleet/sensors":                 {2, contracts, "rounds of readings; its caller supplies the nodes and their readers"},
 	"web":                           {2, contracts, "pages that talk to the API alone"},
@@ -202,6 +202,7 @@ var house = map[string]place{
 
 	"internal/shared/outlets": {0, []string{"node"}, "compares the outlets of PDUs, for enrollment and for the gate alike"},
 	"internal/shared/fact":    {1, []string{"node", "persistence"}, "declares the stored settings for their users and for a restore; it knows none of their types"},
+	"internal/shared/pace":    {0, []string{"node"}, "one pace for commands and jobs; it sends nothing"},
 	"internal/shared/turns":   {0, []string{"node"}, "one order for the calls to a device, without a protocol"},
 	"internal/shared/plugin":  {2, []string{"internal/shared/hostnames", "internal/shared/lockout", "internal/shared/turns", "inventory/health", "bmc", "node"}, "a driver that runs a site's programs; it knows no other driver"},
 
@@ -222,7 +223,7 @@ var house = map[string]place{
 	"cmd/ferrite/internal/ui":       {5, nil, "output and progress know nothing of the API"},
 	"cmd/ferrite/internal/cmdutil":  {5, []string{"client", "cmd/ferrite/internal/ui", "node", "persistence/datadir"}, "what all commands get: the API's client, files and usage errors"},
 	"cmd/ferrite/internal/consent":  {5, []string{"client", "cmd/ferrite/internal/cmdutil", "cmd/ferrite/internal/ui", "internal/plantext", "node", "node/gate"}, "shows what a command would destroy, and asks"},
-	"cmd/ferrite/internal/batch":    {5, []string{"client", "inventory/wire", "cmd/ferrite/internal/cmdutil", "cmd/ferrite/internal/consent", "cmd/ferrite/internal/ui", "node", "node/gate", "inventory/selector"}, "one request to many nodes"},
+	"cmd/ferrite/internal/batch":    {5, []string{"internal/shared/pace", "client", "inventory/wire", "cmd/ferrite/internal/cmdutil", "cmd/ferrite/internal/consent", "cmd/ferrite/internal/ui", "node", "node/gate", "inventory/selector"}, "one request to many nodes"},
 	"cmd/ferrite/internal/install":  {5, []string{"client", "deploy/configdrive", "deploy/image", "cmd/ferrite/internal/batch", "cmd/ferrite/internal/cmdutil", "cmd/ferrite/internal/ui", "deploy/imageserver/registry", "deploy/instance", "inventory", "node"}, "the deployment of an image, for node deploy and the demo"},
 	"cmd/ferrite/internal/settings": {5, []string{"httpapi/policy", "internal/sso", "conductor", "conductor/certs", "conductor/clusterkey", "conductor/drivers", "conductor/join", "deploy/boot", "cmd/ferrite/internal/cmdutil", "cmd/ferrite/internal/ui", "node", "notify", "persistence/datadir", "persistence/raftstore"}, "reads a conductor's settings into its Config"},
 
@@ -233,7 +234,7 @@ var house = map[string]place{
 
 	"cmd/ferrite/internal/arrival": {5, []string{"cmd/ferrite/internal/settings", "conductor/join"}, "makes each host's files from Ironic's; it writes nothing"},
 
-	"cmd/ferrite/internal/*": {5, append([]string{"internal/shared/plugin", "cmd/ferrite/internal/arrival", "cmd/ferrite/internal/bmccheck", "cmd/ferrite/internal/recording", "cmd/ferrite/internal/replay", "cmd/ferrite/internal/sdnotify", "cmd/ferrite/internal/ui", "cmd/ferrite/internal/cmdutil", "cmd/ferrite/internal/consent", "cmd/ferrite/internal/batch", "cmd/ferrite/internal/install", "cmd/ferrite/internal/settings", "bench", "client", "conductor", "conductor/certs", "conductor/clusterkey", "conductor/drivers", "conductor/join", "deploy/boot", "deploy/configdrive", "deploy/image", "fleet/enroll", "fleet/enroll/export", "openstack/neutron", "notify/embedded", "persistence/archive", "persistence/datadir", "persistence/raftstore", "persistence/seal", "sim", "sim/agents", "sim/redfish"}, contracts...), "one package for each command group, and none imports another"},
+	"cmd/ferrite/internal/*": {5, append([]string{"internal/shared/pace", "internal/shared/plugin", "cmd/ferrite/internal/arrival", "cmd/ferrite/internal/bmccheck", "cmd/ferrite/internal/recording", "cmd/ferrite/internal/replay", "cmd/ferrite/internal/sdnotify", "cmd/ferrite/internal/ui", "cmd/ferrite/internal/cmdutil", "cmd/ferrite/internal/consent", "cmd/ferrite/internal/batch", "cmd/ferrite/internal/install", "cmd/ferrite/internal/settings", "bench", "client", "conductor", "conductor/certs", "conductor/clusterkey", "conductor/drivers", "conductor/join", "deploy/boot", "deploy/configdrive", "deploy/image", "fleet/enroll", "fleet/enroll/export", "openstack/neutron", "notify/embedded", "persistence/archive", "persistence/datadir", "persistence/raftstore", "persistence/seal", "sim", "sim/agents", "sim/redfish"}, contracts...), "one package for each command group, and none imports another"},
 	"cmd/ferrite":            {6, []string{"client", "inventory/wire", "cmd/ferrite/internal/*", "cmd/ferrite/internal/cmdutil", "cmd/ferrite/internal/settings", "cmd/ferrite/internal/ui", "node", "persistence/raftstore", "inventory/selector"}, "the list of commands, signals, completion and the version"},
 	"test":                   {5, append([]string{"bench", "conductor", "sim", "sim/agents", "client"}, contracts...), "drives the real binary"},
 }

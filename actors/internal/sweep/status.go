@@ -4,6 +4,7 @@
 package sweep
 
 import (
+	"slices"
 	"time"
 
 	"ferrite/bmc"
@@ -179,6 +180,10 @@ func (s *Sweep) Confirmed(uuid string, q node.GetConfirmed) node.Confirmed {
 	}
 	for _, addr := range q.BMCs {
 		s.Hint(addr)
+	}
+	if q.Silent {
+		answers := func(id string) bool { return !s.Silent(id) }
+		return node.Confirmed{Silent: slices.DeleteFunc(append([]string{uuid}, q.Nodes...), answers)}
 	}
 	answer := node.Confirmed{At: s.ConfirmedAt(uuid)}
 	for _, other := range q.Nodes {

@@ -22,7 +22,7 @@ import (
 )
 
 func newApply(a *cmdutil.API) *cobra.Command {
-	m := &batch.Runner{API: a, Timeout: 4 * time.Hour, Steps: &batch.Steps{}, OnlyIfTyped: true}
+	m := &batch.Runner{API: a, Steps: &batch.Steps{}, OnlyIfTyped: true}
 	var withoutRamdisk, mixedModels bool
 	c := &cobra.Command{
 		Use: "apply BASELINE [TARGETS...]", Short: "Change what differs from a baseline, in waves",

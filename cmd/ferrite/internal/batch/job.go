@@ -9,7 +9,6 @@ import (
 	"crypto/tls"
 	"errors"
 	"fmt"
-	"io"
 	"net"
 	"net/http"
 	"slices"
@@ -123,14 +122,10 @@ func (m *Runner) usesJob(names []string) bool {
 }
 
 // asJob runs the change as a bulk job. If it returns false and no error, nothing has been changed and the caller sends the requests.
-func (m *Runner) asJob(c *cobra.Command, names []string, results *outcomes, notes io.Writer, step func()) (ran bool, err error) {
+func (m *Runner) asJob(c *cobra.Command, names []string, results *outcomes, meter *Meter) (ran bool, err error) {
 	j := &m.job
 	if !m.usesJob(names) {
 		return false, nil
-	}
-	provisionsUnwatched := j.detach && !m.Wait && j.request.Verb == "provision"
-	if provisionsUnwatched && !c.Flags().Changed("timeout") { // such work may take hours, and has deadlines of its own
-		m.Timeout = 0
 	}
 	job, err := m.startJob(c.Context(), names)
 	switch {
@@ -142,9 +137,9 @@ func (m *Runner) asJob(c *cobra.Command, names []string, results *outcomes, note
 	case j.detach:
 		return true, ui.Print(c.OutOrStdout(), job, m.Output)
 	case !j.dryRun && (j.required || ui.IsTerminal(c.ErrOrStderr())):
-		fmt.Fprintf(notes, "job %s\n", job.UUID)
+		fmt.Fprintf(meter.above, "job %s\n", job.UUID)
 	}
-	if err := m.followJob(c.Context(), job.UUID, names, results, step); err != nil {
+	if err := m.followJob(c.Context(), job.UUID, names, results, meter); err != nil {
 		return true, errcode.Mark(errcode.Unconfirmed,
 			fmt.Errorf("%w; the job continues: see \"ferrite job show %s\"", cmdutil.Explain(err, m.API), job.UUID))
 	}
@@ -163,7 +158,7 @@ func (m *Runner) startJob(ctx context.Context, names []string) (*client.Job, err
 	}
 	q := *cmp.Or(j.operation.Job, &j.request)
 	q.Selector, q.JobOptions = strings.TrimSpace(SelectorOf(names)+" "+j.fieldTerms), j.Options()
-	q.Concurrency, q.Timeout, q.DryRun = m.Fanout, m.Timeout.Seconds(), j.dryRun
+	q.Concurrency, q.Timeout, q.DryRun = m.concurrency(), m.timeout.Seconds(), j.dryRun
 	q.Wait = new(m.Wait || j.detach)
 	q.ExpectInUse = j.expected.Number()
 	job, err := m.createJob(ctx, j.api, q)
@@ -200,107 +195,6 @@ func SelectorOf(names []string) string {
 		return folded
 	}
 	return strings.Join(names, ",")
-}
-
-// upToDate is the outcome of a node that needed no request.
-const upToDate = "already up to date"
-
-// followJob waits for a job and records its results under the names that the user gave. It cancels the job if ctx ends.
-func (m *Runner) followJob(ctx context.Context, id string, names []string, results *outcomes, step func()) error {
-	api, advance := m.job.api, JobProgress(step)
-	var running map[string]bool
-	job, err := api.WaitJob(ctx, id, func(job *client.Job) {
-		if advance(job); m.Wait && m.Steps != nil && !m.job.dryRun {
-			running = m.showSteps(ctx, id, running)
-		}
-	})
-	interrupted := ctx.Err() != nil
-	if ctx = context.WithoutCancel(ctx); interrupted {
-		if _, err = api.CancelJob(ctx, id); err == nil {
-			job, err = api.WaitJob(ctx, id, nil)
-		}
-	}
-	if err != nil {
-		return err
-	}
-	byName := make(map[string]*client.JobNode, 2*len(names))
-	for n, err := range api.JobNodes(ctx, id) {
-		if err != nil {
-			return err
-		}
-		byName[n.Name], byName[n.UUID] = n, n
-	}
-	for _, name := range names {
-		switch n := byName[name]; {
-		case n == nil:
-			results.skip("renamed or no longer selected when the job was created", name)
-		case n.State == "skipped" && interrupted:
-			results.skip(neverAsked, name)
-		case n.State == "skipped":
-			results.skip("not asked: the job was "+ui.Plain(job.Reason), name)
-		case n.State == "unconfirmed" && interrupted:
-			results.add(name, "", errcode.Mark(errcode.Unconfirmed, context.Canceled))
-		case m.job.operation.Ended != nil:
-			end, err := m.job.operation.Ended(name, n.Unchanged, jobNodeError(n))
-			results.add(name, end, err)
-		case n.Unchanged:
-			results.add(name, upToDate, nil)
-		case m.Wait && m.Ends[name] != "":
-			results.add(name, string(m.Ends[name]), jobNodeError(n))
-		default:
-			results.add(name, m.job.end, jobNodeError(n))
-		}
-	}
-	return nil
-}
-
-// showSteps passes the running nodes of a job to the display of steps and returns them. An error only leaves the display behind.
-func (m *Runner) showSteps(ctx context.Context, id string, before map[string]bool) map[string]bool {
-	now := map[string]bool{}
-	for item, err := range m.job.api.JobNodes(ctx, id, "running") {
-		if err != nil {
-			break
-		}
-		name := cmp.Or(item.Name, item.UUID)
-		if m.job.request.Target == "manage" && !before[name] { // most verifications are over before their node could be read
-			now[name] = true
-			continue
-		}
-		if n, err := m.job.api.GetNode(ctx, name); err == nil {
-			now[name] = true
-			m.Steps.Observe(name, n)
-			m.holdups.sawHoldup(name, n)
-		}
-	}
-	for name := range before {
-		if !now[name] {
-			m.Steps.over(name)
-		}
-	}
-	return now
-}
-
-// JobProgress returns a function that calls step once for each node that has finished since its last call.
-func JobProgress(step func()) func(*client.Job) {
-	shown := 0
-	return func(j *client.Job) {
-		for ; shown < j.Counts.Succeeded+j.Counts.Failed+j.Counts.Unconfirmed; shown++ {
-			step()
-		}
-	}
-}
-
-// jobNodeError is the error that the single request would have returned; nil = none.
-func jobNodeError(n *client.JobNode) error {
-	code := cmp.Or(n.Code, errcode.ForResult(n.State, n.Status)) // 0.6.0 sends none
-	switch {
-	case n.Status != 0:
-		return &client.Error{Status: n.Status, Text: n.Error, ErrorCode: code, Retry: n.Retry}
-	case n.Error != "":
-		return errcode.Mark(code, errors.New(n.Error))
-	default:
-		return nil
-	}
 }
 
 // ExplainJob is cmdutil.Explain for the routes of jobs.

@@ -38,6 +38,8 @@ func outcomeOf(err error) node.Outcome {
 // outage repeats the requests of one command while the cluster replaces a lost conductor.
 type outage struct {
 	lasting atomic.Bool // one request has reached the limit, so the others fail at once
+
+	awaitsRoom bool // a refusal by a limit on concurrent work is repeated elsewhere, and for longer
 }
 
 // Retry repeats a request that was not carried out. After an unknown outcome it repeats only an idempotent request.
@@ -48,8 +50,8 @@ func (o *outage) Retry(ctx context.Context, idempotent bool, request func() erro
 		began := time.Now()
 		err := request()
 		switch status, outcome := client.Status(err), outcomeOf(err); {
-		case err == nil:
-			return nil
+		case err == nil, o.waitsForRoom(err):
+			return err
 		case outcome == node.NotDone:
 		case outcome == node.NotKnown && idempotent:
 			unknown = err
@@ -73,16 +75,6 @@ func (o *outage) Retry(ctx context.Context, idempotent bool, request func() erro
 			return err
 		}
 	}
-}
-
-// Await returns the outcome of a node whose request was accepted. If the command waits, wait reads the node until it is in the state.
-func (m *Runner) Await(ctx context.Context, state string, wait func() (*client.Node, error)) (string, error) {
-	return m.Awaited(state), m.Retry(ctx, false, func() (err error) {
-		if m.Wait {
-			_, err = wait()
-		}
-		return err
-	})
 }
 
 // createJob starts a job once, however often the request is sent: a second one with the same UUID gets 409.

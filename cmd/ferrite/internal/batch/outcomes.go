@@ -80,11 +80,14 @@ func (o *outcomes) failures() int {
 	return o.failed
 }
 
+// pendingBytes bounds the names of the nodes that are still awaited.
+const pendingBytes = 300
+
 // sayPending names the nodes without an outcome, unless stop is called within the delay.
 func (o *outcomes) sayPending(w io.Writer, delay time.Duration, names []string) (stop func()) {
 	return ui.UnlessStopped(delay, func() {
 		if left := o.pending(names); len(left) > 0 && len(left) < len(names) {
-			fmt.Fprintf(w, "still waiting for %d of %d nodes: %s\n", len(left), len(names), ui.Plain(hostrange.Fold(left)))
+			fmt.Fprintf(w, "still waiting for %d of %d nodes: %s\n", len(left), len(names), ui.Plain(hostrange.Shorten(hostrange.Fold(left), pendingBytes)))
 		}
 	})
 }

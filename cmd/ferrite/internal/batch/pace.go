@@ -18,6 +18,7 @@ import (
 	"ferrite/cmd/ferrite/internal/ui"
 	"ferrite/internal/ctxtime"
 	"ferrite/internal/hostrange"
+	"ferrite/internal/shared/pace"
 )
 
 // PaceHelp ends the help of commands that change nodes without a job.
@@ -72,6 +73,26 @@ func (m *Runner) BindPace(c *cobra.Command) {
 	if j.changes = true; c.Flags().Lookup("dry-run") == nil {
 		c.Flags().BoolVar(&j.dryRun, "dry-run", false, "show which nodes would get the request and what they would lose, and change nothing")
 	}
+}
+
+// pace returns the pace of the command, if usual is the least window that it has without a flag.
+func (m *Runner) pace(usual int) pace.Pace {
+	j := &m.job
+	awaits := (m.Wait || j.detach) && !j.dryRun
+	if m.fanout > 0 || j.isSet() || !awaits {
+		return pace.Chosen(m.fanout, j.waveSize, max(usual, pace.Usual))
+	}
+	p := pace.For(j.request.Verb, j.request.Target)
+	p.Window = max(p.Window, usual)
+	return p
+}
+
+// concurrency returns that option of the command's job. It is 0 where the conductor comes to the same pace by itself.
+func (m *Runner) concurrency() int {
+	if own := m.pace(m.Window); own != m.pace(0) {
+		return own.Window
+	}
+	return m.fanout
 }
 
 // Paces reports whether one of the flags of BindPace, other than --select, was given.

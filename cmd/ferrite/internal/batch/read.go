@@ -4,6 +4,7 @@
 package batch
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"fmt"
@@ -20,6 +21,9 @@ import (
 	"ferrite/internal/hostrange"
 )
 
+// recordsAtOnce is the window for what the conductor answers by itself, which more requests would not speed up.
+const recordsAtOnce = 16
+
 // Row is one item read from a node, as a machine-readable value and as table cells.
 type Row struct {
 	Value any
@@ -30,8 +34,8 @@ type Row struct {
 func (m *Runner) BindRead(c *cobra.Command) {
 	f := c.Flags()
 	f.StringVarP(&m.Output, "output", "o", "table", "table, json or yaml")
-	f.DurationVar(&m.Timeout, "timeout", 2*time.Minute, "longest time for each node, 0 = no limit")
-	f.IntVar(&m.Fanout, "fanout", 16, "how many nodes at once")
+	f.DurationVar(&m.timeout, "timeout", 2*time.Minute, "longest time for each node, 0 = no limit")
+	m.bindFanout(c)
 	m.job.Select.Bind(c)
 }
 
@@ -84,13 +88,14 @@ func (m *Runner) inReadingOrder(c *cobra.Command, names []string) []string {
 }
 
 func (m *Runner) gather(c *cobra.Command, what string, names []string, read func(ctx context.Context, name string) ([]Row, []string, error), show func([][]Row) error) error {
-	step, finish := Progress(c, what, len(names))
+	meter := m.newMeter(c, what, len(names))
 	all, missing := make([][]Row, len(names)), make([][]string, len(names))
 	results, errs := newOutcomes(), make([]error, len(names))
 	var readers errgroup.Group
-	readers.SetLimit(m.Fanout)
+	readers.SetLimit(cmp.Or(m.fanout, m.Window, recordsAtOnce))
 	for i, name := range names {
 		readers.Go(func() error {
+			meter.begin()
 			_, errs[i] = m.one(c.Context(), name, func(ctx context.Context, name string) (_ string, err error) {
 				all[i], missing[i], err = read(ctx, name)
 				return "", err
@@ -98,12 +103,12 @@ func (m *Runner) gather(c *cobra.Command, what string, names []string, read func
 			if errs[i] != nil {
 				results.add(name, "", errs[i])
 			}
-			step()
+			meter.end(errs[i])
 			return nil
 		})
 	}
 	_ = readers.Wait() // each node keeps its own error
-	finish()
+	meter.Finish()
 	if len(names) > 1 || errs[0] == nil {
 		if err := show(all); err != nil {
 			return err

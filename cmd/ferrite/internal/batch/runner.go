@@ -8,35 +8,33 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"io"
 	"slices"
 	"strings"
-	"sync"
 	"time"
 
 	"github.com/spf13/cobra"
-	"github.com/vbauerster/mpb/v8"
+	"github.com/spf13/pflag"
 
 	"ferrite/client"
 	"ferrite/cmd/ferrite/internal/cmdutil"
 	"ferrite/cmd/ferrite/internal/ui"
 	"ferrite/internal/hostrange"
 	"ferrite/internal/prose"
+	"ferrite/internal/shared/pace"
 	"ferrite/node"
 )
 
 // Runner sends one request to many nodes. One of the Bind methods ties its options to a command's flags.
 type Runner struct {
-	API     *cmdutil.API
-	Fanout  int
-	Timeout time.Duration // of each node, waiting included; 0 = none
-	Wait    bool
-	Yes     bool
-	Output  string                       // table, json or yaml
-	Steps   *Steps                       // shows the progress of awaited nodes; nil = the operation has no steps
-	Hint    func(failed []string) string // what to do about nodes that failed; nil = nothing is known
-	Labels  map[string]string            // the table's words for outcomes whose own name would mislead
-	Ends    map[string]node.State        // the awaited state of each node, if it is not the same for all
+	API    *cmdutil.API
+	Window int // nodes at once without a flag, if that is more than its work usually gets
+	Wait   bool
+	Yes    bool
+	Output string                       // table, json or yaml
+	Steps  *Steps                       // shows the progress of awaited nodes; nil = the operation has no steps
+	Hint   func(failed []string) string // what to do about nodes that failed; nil = nothing is known
+	Labels map[string]string            // the table's words for outcomes whose own name would mislead
+	Ends   map[string]node.State        // the awaited state of each node, if it is not the same for all
 
 	Provision string // the provision verb that the nodes get, so that failed ones are told their next command; "" = none
 	Installer bool   // the verb boots an installer
@@ -48,6 +46,10 @@ type Runner struct {
 	Notices     bool   // the plan is shown although the request harms no machine
 
 	outage
+	flags   *pflag.FlagSet
+	fanout  int           // 0 = not given
+	timeout time.Duration // of each node, waiting included; 0 = none
+	flights flights
 	watch   bool // print each change of an awaited node
 	states  stateLog
 	holdups stateLog // why nodes wait, where that needs an operator
@@ -65,6 +67,7 @@ func (m *Runner) Observe(name string, n *client.Node) {
 	if m.Steps != nil {
 		m.Steps.Observe(name, n)
 	}
+	m.flights.saw(name, n)
 }
 
 // BindWait adds the flags of commands that can wait for their operation.
@@ -78,18 +81,26 @@ func (m *Runner) BindWait(c *cobra.Command) {
 func (m *Runner) Bind(c *cobra.Command) {
 	f := c.Flags()
 	f.StringVarP(&m.Output, "output", "o", "table", "table, json or yaml; json and yaml list each node")
-	f.DurationVar(&m.Timeout, "timeout", cmp.Or(m.Timeout, 5*time.Minute), "longest time for each node, 0 = no limit; the operation continues after it")
-	f.IntVar(&m.Fanout, "fanout", cmp.Or(m.Fanout, 64), "how many nodes at once")
+	f.DurationVar(&m.timeout, "timeout", 0, "longest time for each node, also while it waits for a person; the operation continues after it (default: no limit)")
+	m.bindFanout(c)
 	f.BoolVar(&m.Yes, "yes", false, fmt.Sprintf("do not ask before a loss, or before more than %d nodes are changed", ManyNodes))
 }
+
+func (m *Runner) bindFanout(c *cobra.Command) {
+	m.flags = c.Flags()
+	m.flags.IntVar(&m.fanout, "fanout", 0, "how many nodes at once (default: as suits the work)")
+}
+
+// given reports whether the user has given a flag of Bind or BindRead.
+func (m *Runner) given(flag string) bool { return m.flags != nil && m.flags.Changed(flag) }
 
 // Check validates the flags.
 func (m *Runner) Check() error {
 	switch {
-	case m.Fanout < 1 || m.Fanout > 1024:
-		return cmdutil.Usagef("--fanout is %d: wanted 1 to 1024", m.Fanout)
-	case m.Timeout < 0:
-		return cmdutil.Usagef("--timeout is %s: wanted 0 (no limit) or more", m.Timeout)
+	case m.given("fanout") && (m.fanout < 1 || m.fanout > pace.Most):
+		return cmdutil.Usagef("--fanout is %d: wanted 1 to %d", m.fanout, pace.Most)
+	case m.timeout < 0:
+		return cmdutil.Usagef("--timeout is %s: wanted 0 (no limit) or more", m.timeout)
 	}
 	return cmp.Or(cmdutil.OneOf("output", m.Output, "table", "json", "yaml"), m.checkJob())
 }
@@ -109,7 +120,8 @@ func (m *Runner) Run(c *cobra.Command, what string, names []string, do func(ctx 
 	} else if err := m.confirm(c, what, names); err != nil {
 		return err
 	}
-	above, step, finish := nodeBar(c, what, len(names), m.Steps)
+	meter := m.newMeter(c, what, len(names))
+	above, quiet := meter.above, func() {}
 	m.holdups.begin(above)
 	switch {
 	case m.watch:
@@ -118,22 +130,23 @@ func (m *Runner) Run(c *cobra.Command, what string, names []string, do func(ctx 
 		m.Steps.Begin(above)
 	}
 	if m.Wait && !m.watch && !ui.IsTerminal(c.ErrOrStderr()) && m.Output == "table" {
-		finish = ui.SayWaiting(above, ui.QuietWait, what+" of "+prose.Count(len(names), "node"))
+		quiet = ui.SayWaiting(above, ui.QuietWait, what+" of "+prose.Count(len(names), "node"))
 	}
 	results := newOutcomes()
-	ran, err := m.asJob(c, names, results, above, step)
+	ran, err := m.asJob(c, names, results, meter)
 	if !ran && err == nil {
 		stop := func() {}
 		if m.saysPending() {
 			stop = results.sayPending(above, 5*ui.QuietWait, names)
 		}
-		m.inWaves(c.Context(), names, results, above, func(wave []string) { m.directly(c.Context(), wave, results, step, do) })
+		m.inWaves(c.Context(), names, results, above, func(wave []string) { m.directly(c.Context(), wave, results, meter, do) })
 		stop()
 	}
 	if m.Steps != nil {
 		m.Steps.End() // the last steps come before the results
 	}
-	finish()
+	quiet()
+	meter.Finish()
 	if err != nil || m.job.detach {
 		return err
 	}
@@ -146,45 +159,13 @@ func (m *Runner) saysPending() bool {
 	return m.Wait && !hasProgress && m.Output == "table"
 }
 
-// directly sends the request of each node from this process.
-func (m *Runner) directly(ctx context.Context, names []string, results *outcomes, step func(), do func(context.Context, string) (string, error)) {
-	queue := make(chan string)
-	var wg sync.WaitGroup
-	defer wg.Wait()
-	defer close(queue)
-	for range min(m.Fanout, len(names)) {
-		wg.Go(func() {
-			for name := range queue {
-				if reason := m.stopReason(ctx, results); reason != "" {
-					results.skip(reason, name)
-					continue
-				}
-				end, err := m.one(ctx, name, do)
-				m.states.tell(name, results.add(name, end, err))
-				if m.Steps != nil {
-					m.Steps.over(name)
-				}
-				step()
-			}
-		})
-	}
-	for i, name := range names {
-		select {
-		case queue <- name:
-		case <-ctx.Done():
-			results.skip(neverAsked, names[i:]...)
-			return
-		}
-	}
-}
-
 // failure is the prefix of a failed node's outcome.
 const failure = "failed: "
 
 func (m *Runner) one(ctx context.Context, name string, do func(context.Context, string) (string, error)) (string, error) {
-	if m.Timeout > 0 {
+	if m.timeout > 0 {
 		var cancel context.CancelFunc
-		ctx, cancel = context.WithTimeoutCause(ctx, m.Timeout, fmt.Errorf("timeout %s", m.Timeout))
+		ctx, cancel = context.WithTimeoutCause(ctx, m.timeout, fmt.Errorf("timeout %s", m.timeout))
 		defer cancel()
 	}
 	return do(ctx, name)
@@ -241,33 +222,5 @@ func (m *Runner) printEnds(c *cobra.Command, ends map[string][]string) {
 		for _, line := range details {
 			fmt.Fprintf(out, "  %s\n", colour.Paint(ui.Dim, line))
 		}
-	}
-}
-
-// Progress shows a bar on a terminal when there is more than one node.
-func Progress(c *cobra.Command, what string, total int) (step, finish func()) {
-	_, step, finish = nodeBar(c, what, total, nil)
-	return step, finish
-}
-
-// nodeBar is Progress with a writer whose lines go above the bar, and with steps below it, nil = there are none.
-func nodeBar(c *cobra.Command, what string, total int, below *Steps) (above io.Writer, step, finish func()) {
-	if ui.IsTerminal(c.ErrOrStderr()) && total == 1 && below == nil { // neither a bar nor steps
-		return c.ErrOrStderr(), func() {}, sync.OnceFunc(ui.SayWaiting(c.ErrOrStderr(), ui.QuietWait, what))
-	}
-	if !ui.IsTerminal(c.ErrOrStderr()) || total < 2 {
-		return c.ErrOrStderr(), func() {}, func() {}
-	}
-	p := ui.NewBars(c.ErrOrStderr(), 40, 100*time.Millisecond)
-	options := []mpb.BarOption{mpb.BarRemoveOnComplete()}
-	if below != nil {
-		options = append(options, mpb.BarExtender(below, false))
-	}
-	bar := ui.AddCounter(p, "  "+what, total, options...)
-	return p, bar.Increment, func() {
-		if !bar.Completed() {
-			bar.Abort(true)
-		}
-		p.Wait()
 	}
 }

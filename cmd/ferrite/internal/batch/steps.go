@@ -17,6 +17,8 @@ import (
 	"ferrite/client"
 	"ferrite/cmd/ferrite/internal/ui"
 	"ferrite/internal/hostrange"
+	"ferrite/internal/prose"
+	"ferrite/internal/shared/pace"
 	"ferrite/internal/wording"
 	"ferrite/node"
 )
@@ -140,11 +142,17 @@ func (s *Steps) Fill(w io.Writer, _ decor.Statistics) error {
 		at[text] = append(at[text], name)
 	}
 	for _, text := range s.order {
-		if who := at[text]; len(who) > 0 {
+		who := at[text]
+		if len(who) == 0 {
+			continue
+		}
+		nodes := prose.Count(len(who), "node")
+		if len(who) <= pace.Booting { // more take too long to fold for each frame
 			slices.Sort(who)
-			if _, err := fmt.Fprintf(w, "    %s: %s\n", ui.Plain(text), ui.Plain(hostrange.Fold(who))); err != nil {
-				return err
-			}
+			nodes = ui.Plain(hostrange.Fold(who))
+		}
+		if _, err := fmt.Fprintf(w, "    %s: %s\n", ui.Plain(text), nodes); err != nil {
+			return err
 		}
 	}
 	return nil
@@ -216,7 +224,7 @@ func (n *stateLog) saw(name string, x *client.Node) {
 	n.tell(name, power+", "+provision)
 }
 
-// sawHoldup prints the error of a node that still waits. The command would otherwise be silent until the node's timeout.
+// sawHoldup prints the error of a node that still waits. The command would otherwise be silent about it.
 func (n *stateLog) sawHoldup(name string, x *client.Node) {
 	if x.ProvisionState.Row().Wait && x.LastError != "" {
 		n.tell(name, x.LastError)

@@ -9,6 +9,7 @@ import (
 	"crypto/tls"
 	"fmt"
 	"io"
+	"net"
 	"net/http"
 	"net/url"
 	"os"
@@ -185,11 +186,27 @@ func (a *Access) Client(more ...client.Option) *client.Client {
 	opts := []client.Option{
 		client.WithUserAgent(a.agent), client.WithPoll(500 * time.Millisecond), client.WithStale(warnStale(os.Stderr)),
 		client.WithToken(a.token), client.WithBasicAuth(a.user, a.Password), client.WithFallback(a.fallbacks...),
-	}
-	if roots := a.Transport.TLSClientConfig.RootCAs; roots != nil {
-		opts = append(opts, client.WithRoots(roots))
+		client.WithHTTPClient(a.forManyNodes()),
 	}
 	return client.New(a.Base.String(), append(opts, more...)...)
+}
+
+// maxConnections is more than any default window, and less than a conductor takes from one address.
+const maxConnections = 1500
+
+// forManyNodes returns an HTTP client that keeps its connections, and in which further requests wait for one.
+func (a *Access) forManyNodes() *http.Client {
+	const connectTimeout = 10 * time.Second
+	transport := &http.Transport{
+		Proxy:               http.ProxyFromEnvironment,
+		DialContext:         (&net.Dialer{Timeout: connectTimeout}).DialContext,
+		TLSClientConfig:     &tls.Config{RootCAs: a.Transport.TLSClientConfig.RootCAs, MinVersion: tls.VersionTLS12},
+		TLSHandshakeTimeout: connectTimeout,
+		MaxConnsPerHost:     maxConnections,
+		MaxIdleConnsPerHost: maxConnections,
+		IdleConnTimeout:     90 * time.Second,
+	}
+	return &http.Client{Transport: transport, Timeout: 100 * time.Second} // a conductor answers within 90 s
 }
 
 // Get requests a path with these credentials, for callers that need the status, the headers or a body that is no JSON document.

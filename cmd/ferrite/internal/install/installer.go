@@ -61,14 +61,3 @@ func (o *installerOptions) read() (*instance.Installer, error) {
 		return nil
 	})
 }
-
-// installerWait is the wait for an installer whose request names no timeout. The conductors' own deadline usually ends it earlier.
-const installerWait = 6 * time.Hour
-
-// Wait returns how long a command should wait for the order, given the time that suits an image.
-func (o Order) Wait(forImage time.Duration) time.Duration {
-	if i := o.Installer; i != nil {
-		return forImage + cmp.Or(time.Duration(i.Timeout)*time.Second, installerWait)
-	}
-	return forImage
-}

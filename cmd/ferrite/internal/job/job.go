@@ -131,9 +131,9 @@ Unconfirmed nodes are left out, because their operation may have run. A retry er
 // show prints a job with its nodes, with --wait after its end.
 func (j *jobCommand) show(c *cobra.Command, api *client.Client, job *client.Job) (err error) {
 	if id := job.UUID; j.wait {
-		step, finish := batch.Progress(c, jobAction(job), job.Counts.Total)
-		job, err = api.WaitJob(c.Context(), id, batch.JobProgress(step))
-		if finish(); err != nil {
+		meter := batch.NewMeter(c, jobAction(job), job.Counts.Total, nil, j.output)
+		job, err = api.WaitJob(c.Context(), id, meter.ShowJob)
+		if meter.Finish(); err != nil {
 			return errcode.Mark(errcode.Unconfirmed,
 				fmt.Errorf("stopped waiting for job %s, which continues: %w", id, err))
 		}

@@ -40,8 +40,8 @@ Without --wait the command returns when the conductor has accepted the requests;
 The exit code is 1 if any node failed.` + batch.JobHelp,
 		Example: "  ferrite node power on r07n09\n" +
 			"  ferrite node power off 'r[01-10]n[01-20]' --wait --yes\n" +
-			"  ferrite node power soft-reboot 'node[1,3,5-9]' --wait --timeout 10m\n" +
-			"  ferrite node power reboot --select 'r07* state=active' --wave-size 5 --max-failures 0\n" +
+			"  ferrite node power soft-reboot 'node[1,3,5-9]' --wait\n" +
+			"  ferrite node power reboot --select 'r07* state=active' --wave-size 5 --interval 5m --max-failures 0\n" +
 			"  ferrite node power reboot 'r07n[1-9]' --watch",
 		RunE: a.Run(func(c *cobra.Command, api *client.Client, args []string) error {
 			verb, names, err := m.VerbAndNodes(c, args, slices.Sorted(maps.Keys(powerVerbs)))
@@ -57,7 +57,7 @@ The exit code is 1 if any node failed.` + batch.JobHelp,
 				if err := m.Retry(ctx, v.ask == v.want, func() error { return api.SetPower(ctx, name, v.ask, 0) }); err != nil {
 					return "", cmdutil.Explain(err, a)
 				}
-				return m.Await(ctx, string(v.want), func() (*client.Node, error) { return waitPower(ctx, api, name, v.want) })
+				return m.Await(ctx, name, string(v.want), func(ctx context.Context) (*client.Node, error) { return waitPower(ctx, api, name, v.want) })
 			})
 		}, client.WithLook(m.Observe)),
 	}

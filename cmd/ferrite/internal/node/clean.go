@@ -8,7 +8,6 @@ import (
 	"errors"
 	"fmt"
 	"strings"
-	"time"
 
 	"github.com/spf13/cobra"
 
@@ -32,7 +31,7 @@ type cleaning struct {
 }
 
 func newClean(a *cmdutil.API) *cobra.Command {
-	m := &batch.Runner{API: a, Steps: &batch.Steps{}, Timeout: 24 * time.Hour} // erasing a disk takes hours
+	m := &batch.Runner{API: a, Steps: &batch.Steps{}}
 	var what cleaning
 	c := &cobra.Command{
 		Use: "clean TARGETS...", Short: "Run cleaning steps or a runbook on nodes",
@@ -59,7 +58,9 @@ file, like [{"interface": "deploy", "step": "wait", "args": {"seconds": 5}}]. A 
 				if err := m.Retry(ctx, false, func() error { return api.SetProvisionWith(ctx, name, verb, more) }); err != nil {
 					return "", cmdutil.Explain(err, a)
 				}
-				return m.Await(ctx, string(node.Manageable), func() (*client.Node, error) { return api.WaitProvision(ctx, name, node.Manageable) })
+				return m.Await(ctx, name, string(node.Manageable), func(ctx context.Context) (*client.Node, error) {
+					return api.WaitProvision(ctx, name, node.Manageable)
+				})
 			})
 		}, client.WithLook(m.Observe), client.WithVersion(runbookVersion)),
 	}

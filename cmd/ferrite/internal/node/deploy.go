@@ -21,6 +21,7 @@ import (
 	"ferrite/cmd/ferrite/internal/install"
 	"ferrite/cmd/ferrite/internal/ui"
 	"ferrite/internal/hostrange"
+	"ferrite/internal/shared/pace"
 	"ferrite/node"
 )
 
@@ -72,8 +73,7 @@ type deployCommand struct {
 }
 
 func newDeployCommand(a *cmdutil.API, verb string) *deployCommand {
-	// Most of the time is spent waiting for machines.
-	return &deployCommand{Runner: batch.Runner{API: a, Provision: verb, Steps: &batch.Steps{}, Timeout: time.Hour, Fanout: 256}}
+	return &deployCommand{Runner: batch.Runner{API: a, Provision: verb, Steps: &batch.Steps{}, Window: pace.Booting}}
 }
 
 func newDeploy(a *cmdutil.API) *cobra.Command {
@@ -123,9 +123,6 @@ func (d *deployCommand) run(c *cobra.Command, args []string) error {
 	names, err = d.choose(c, api, &order, names, len(args) == 0)
 	if err != nil {
 		return cmdutil.Explain(err, d.API)
-	}
-	if !c.Flags().Changed("timeout") {
-		d.Timeout = order.Wait(d.Timeout)
 	}
 	if order.Installer != nil {
 		d.Installer = true
@@ -249,7 +246,7 @@ func (d *deployCommand) install(ctx context.Context, api *client.Client, log io.
 	case order.DryRun:
 		end = dryRunEnd(order)
 	default:
-		end, err = d.Await(ctx, string(node.Active), func() (*client.Node, error) {
+		end, err = d.Await(ctx, name, string(node.Active), func(ctx context.Context) (*client.Node, error) {
 			return install.AwaitActive(ctx, api, name, started)
 		})
 	}

@@ -22,6 +22,7 @@ import (
 	"ferrite/cmd/ferrite/internal/cmdutil"
 	"ferrite/cmd/ferrite/internal/ui"
 	"ferrite/fleet/enroll"
+	"ferrite/internal/shared/pace"
 	"ferrite/internal/textfile"
 )
 
@@ -99,7 +100,7 @@ func (e *enrollment) enroll(c *cobra.Command, a *cmdutil.API, args []string) err
 	if err := cmp.Or(e.Check(), err, flagErr); err != nil {
 		return cmdutil.Usage(err)
 	}
-	api, err := a.Client(client.WithVersion("latest"))
+	api, err := a.Client(client.WithVersion("latest"), client.WithLook(e.Observe))
 	if err != nil {
 		return err
 	}
@@ -135,6 +136,9 @@ func (e *enrollment) enroll(c *cobra.Command, a *cmdutil.API, args []string) err
 	names, byName := make([]string, len(machines)), map[string]*enroll.Machine{}
 	for i, m := range machines {
 		names[i], byName[m.Name] = m.Name, m
+	}
+	if onlyVerifies := e.Wait && e.ironic.url == ""; onlyVerifies {
+		e.Window = pace.Reading
 	}
 	e.Hint = func(failed []string) string { return enrollHint(failed, byName) }
 	return e.Run(c, "enroll", names, func(ctx context.Context, name string) (string, error) {

@@ -46,7 +46,7 @@ func (e *enrollment) bring(ctx context.Context, api *client.Client, m *enroll.Ma
 			e.warnings.add(m.Name, found.Warnings)
 			return e.withSerial(e.endOf(m, isNew, found), m, found)
 		}
-		if err := awaitStage(ctx, api, m.Name, found); err != nil {
+		if err := e.awaitStage(ctx, api, m.Name, found); err != nil {
 			return "", err
 		}
 	}
@@ -81,12 +81,16 @@ func (e *enrollment) send(ctx context.Context, api *client.Client, a wire.Arriva
 	return found, err
 }
 
-func awaitStage(ctx context.Context, api *client.Client, name string, found wire.Arrived) error {
+func (e *enrollment) awaitStage(ctx context.Context, api *client.Client, name string, found wire.Arrived) error {
 	if found.State == found.Awaits {
 		ctxtime.Sleep(ctx, allocationPoll) // the next call reports the end of ctx
 	}
 
-	n, err := whileUnavailable(ctx, func() (*client.Node, error) { return api.WaitProvision(ctx, name, found.Awaits) })
+	var n *client.Node
+	_, err := e.Await(ctx, name, string(found.Awaits), func(ctx context.Context) (_ *client.Node, err error) {
+		n, err = api.WaitProvision(ctx, name, found.Awaits)
+		return n, err
+	})
 	if err == nil || ctx.Err() != nil || n == nil {
 		return err
 	}

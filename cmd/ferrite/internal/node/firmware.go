@@ -9,7 +9,6 @@ import (
 	"fmt"
 	"strconv"
 	"strings"
-	"time"
 
 	"github.com/spf13/cobra"
 
@@ -19,12 +18,13 @@ import (
 	"ferrite/cmd/ferrite/internal/consent"
 	"ferrite/cmd/ferrite/internal/ui"
 	"ferrite/internal/prose"
+	"ferrite/internal/shared/pace"
 	"ferrite/inventory/hardware"
 	"ferrite/node"
 )
 
 func newFirmware(a *cmdutil.API) *cobra.Command {
-	m := &batch.Runner{API: a}
+	m := &batch.Runner{API: a, Window: pace.Reading}
 	var refresh, all bool
 	c := &cobra.Command{
 		Use: "firmware [TARGETS...]", Short: "Show firmware versions by model, and update them", Args: cobra.ArbitraryArgs,
@@ -113,7 +113,7 @@ func shortRange(nodes string) string {
 }
 
 func newFirmwareUpdate(a *cmdutil.API) *cobra.Command {
-	m := &batch.Runner{API: a, Timeout: 2 * time.Hour, Steps: &batch.Steps{}}
+	m := &batch.Runner{API: a, Steps: &batch.Steps{}}
 	var withoutRamdisk, mixedModels, shutDownFirst bool
 	var targets []string
 	var parameters string

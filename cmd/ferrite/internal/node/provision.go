@@ -8,7 +8,6 @@ import (
 	"context"
 	"slices"
 	"strings"
-	"time"
 
 	"github.com/spf13/cobra"
 
@@ -88,7 +87,7 @@ provision manage"), and return to that state. An inspection by the agent reboots
 
 // withVerb completes a command whose name is a provision verb.
 func withVerb(a *cmdutil.API, c *cobra.Command) *cobra.Command {
-	m := &batch.Runner{API: a, Steps: &batch.Steps{}, Timeout: time.Hour} // a machine boots, and its disks may be erased
+	m := &batch.Runner{API: a, Steps: &batch.Steps{}}
 	c.Long += consent.Help + batch.JobHelp
 	c.RunE = func(c *cobra.Command, args []string) error {
 		names, err := m.Nodes(c, args)
@@ -133,7 +132,7 @@ func provision(c *cobra.Command, m *batch.Runner, what, verb string, names []str
 			return "", cmdutil.Explain(err, m.API)
 		}
 		want := cmp.Or(m.Ends[name], want)
-		return m.Await(ctx, string(want), func() (*client.Node, error) { return api.WaitProvision(ctx, name, want) })
+		return m.Await(ctx, name, string(want), func(ctx context.Context) (*client.Node, error) { return api.WaitProvision(ctx, name, want) })
 	})
 }
 

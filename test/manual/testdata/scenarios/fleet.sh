@@ -9,6 +9,7 @@ ferrite sim --bmcs 30 --control 127.0.0.1:6231
 enroll 'r01n[01-20],r07n01,r07n09' '127.1.0.[1-22]'
 ferrite node power on 'r01n[01-03]' --wait
 @run BULK.md
+@edit --interval 5m => --interval 1s
 @edit show JOB => show "$(ferrite job list -o json | jq -r '.[0].uuid')"
 
 API=$OS_ENDPOINT UUID=$(field r07n09 uuid)

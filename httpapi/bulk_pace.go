@@ -1,0 +1,100 @@
+// Copyright 2026 The Ferrite Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package httpapi
+
+import (
+	"cmp"
+	"sync"
+
+	"ferrite/internal/clusterversion"
+	"ferrite/internal/shared/pace"
+	"ferrite/inventory"
+	"ferrite/node"
+)
+
+// setPace settles the window of a job whose options have been read. DefaultPace says that it has inherited no pace from a first job.
+func (r *request) setPace(spec *inventory.JobSpec, in map[string]any) {
+	hasWindow, hasWaves := in["concurrency"] != nil, in["wave_size"] != nil
+	isChosen := hasWindow || spec.WaveSize > 0 || spec.MaxFailures >= 0
+	byWork := spec.DefaultPace && !isChosen && spec.Wait && !spec.DryRun
+
+	switch {
+	case hasWindow:
+	case byWork:
+		spec.Concurrency = pace.For(spec.Verb, spec.Target).Window
+	case spec.DefaultPace:
+		spec.Concurrency = pace.Chosen(0, spec.WaveSize, pace.Usual).Window
+	case hasWaves && spec.Concurrency >= pace.Usual: // a smaller one was chosen as a limit
+		spec.Concurrency = pace.Chosen(0, spec.WaveSize, spec.Concurrency).Window
+	}
+
+	versions := r.s.cfg.Versions
+	spec.DefaultPace = byWork && (versions == nil || versions.Has(clusterversion.JobPace))
+}
+
+// arrange puts the targets of a job with the default pace into their order, unless all of them start at once.
+func (r *request) arrange(spec *inventory.JobSpec, targets []inventory.JobTarget) []inventory.JobTarget {
+	needsBMC := spec.Verb == inventory.JobPower || spec.Verb == inventory.JobProvision
+	if !spec.DefaultPace || !needsBMC || len(targets) <= spec.Concurrency {
+		return targets
+	}
+
+	p, drivers := pace.For(spec.Verb, spec.Target), r.s.cfg.Hardware.Drivers()
+	var nodes []*node.Node
+	for i, t := range targets {
+		n, found := r.s.cfg.Reader.Node(t.UUID)
+		if !found {
+			continue
+		}
+		nodes = append(nodes, n)
+		if p.BySubnet {
+			host, _ := drivers.WhereIs(n)
+			targets[i].Subnet = cmp.Or(pace.SubnetOf(host), pace.SubnetOf(n.Resolved))
+		}
+	}
+
+	silent := r.silentAmong(nodes)
+	targets, spec.Concurrency = pace.Arrange(p, targets, func(t inventory.JobTarget) pace.Machine {
+		return pace.Machine{Subnet: t.Subnet, Silent: silent[t.UUID]}
+	})
+	return targets
+}
+
+// silentAmong returns the UUIDs of the nodes whose BMCs are known not to answer. It asks their owners, because no record shows a
+// failure during the outage of a subnet.
+func (r *request) silentAmong(nodes []*node.Node) map[string]bool {
+	silent := map[string]bool{}
+	byOwner := map[string][]string{}
+	for _, n := range nodes {
+		if n.Fault == node.FaultPower {
+			silent[n.UUID] = true
+		} else if owner := r.s.cfg.Members.OwnerOf(n); owner != "" {
+			byOwner[owner] = append(byOwner[owner], n.UUID)
+		}
+	}
+
+	var mu sync.Mutex // guards silent
+	meta := node.Meta{RequestID: r.global, Minor: r.minor(), Rank: r.rank()}
+	askOwners(r.s.cfg.Commands, meta, byOwner, node.GetConfirmed{Silent: true}, func(_ []string, reply node.Confirmed) {
+		mu.Lock()
+		defer mu.Unlock()
+		for _, uuid := range reply.Silent {
+			silent[uuid] = true
+		}
+	})
+	return silent
+}
+
+// waveWarnings is for a plan whose waves would have their machines down together.
+func waveWarnings(spec inventory.JobSpec, nodes, inUse int) []string {
+	reboots := spec.Verb == inventory.JobPower && node.PowerState(spec.Target).Final() == node.PowerOn
+	rebuilds := spec.Verb == inventory.JobProvision && spec.Target == node.VerbRebuild
+	restarts := reboots || rebuilds || spec.UpdatesFirmware()
+	hasWaves := spec.WaveSize > 0 && nodes > spec.WaveSize
+	if !restarts || !hasWaves || inUse < 2 || spec.Interval > 0 {
+		return nil
+	}
+	return []string{"A wave ends when its machines have power, before their systems have booted, so several waves can be down together. " +
+		"Give --interval the time that a machine needs to be back in service."}
+}

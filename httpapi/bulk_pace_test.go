@@ -1,0 +1,28 @@
+// Copyright 2026 The Ferrite Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package httpapi_test
+
+import (
+	"testing"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
+	"ferrite/httpapi"
+)
+
+func TestJobsFreePlacesOnlyAfterTheUpgrade(t *testing.T) { // J9, L1
+	for upgraded, versions := range map[bool]httpapi.Versions{true: nil, false: unfinishedUpgrade{}} {
+		var jobs httpapi.Jobs
+		w := newWorld(t, func(c *httpapi.Config) {
+			withJobs(c)
+			c.Versions, jobs = versions, c.Jobs
+		})
+		w.seed()
+		w.want(202, "POST", "/v1/x/bulk", `{"selector":"*","verb":"power","target":"soft power off"}`)
+		require.Len(t, jobs.List(), 1)
+		assert.Equal(t, upgraded, jobs.List()[0].Spec.DefaultPace)
+		assert.Equal(t, 64, jobs.List()[0].Spec.Concurrency)
+	}
+}

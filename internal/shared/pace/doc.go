@@ -1,0 +1,26 @@
+// Copyright 2026 The Ferrite Authors
+// SPDX-License-Identifier: Apache-2.0
+
+// Package pace decides how many nodes of one command or job are under way at once, and in which order they start.
+//
+// # Usage
+//
+// A node that is under way holds one of the places of a window. [For] gives the default [Pace] of a request, and [Chosen] that of a
+// user who has set one. The caller keeps the window, and takes each node through a [Turn]:
+//
+//	turn := queue.Turn(subnet, freePlace)
+//	defer turn.End()
+//	turn.Begin(ctx)
+//	for send() == atLimit && turn.AwaitRoom(ctx) {
+//	}
+//	turn.Accepted()
+//	turn.Saw(state, cleanStep) // for each later version of the node
+//
+// # Concurrency
+//
+// A Queue may be used by several goroutines, and a Turn by one at a time.
+//
+// # Failure
+//
+// Nothing fails, and nothing is stored. A wait ends with its context.
+package pace

@@ -1,0 +1,83 @@
+// Copyright 2026 The Ferrite Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package pace
+
+import (
+	"cmp"
+	"strings"
+
+	"ferrite/node"
+)
+
+// Windows, in nodes.
+const (
+	Usual     = 64
+	Booting   = 256  // the machines share the boot server
+	Reading   = 1000 // each request goes to another BMC, and switches nothing
+	PerSubnet = 8    // neighbours that start together share a breaker
+	Most      = 10_000
+)
+
+// Release says when a node gives its place to the next one.
+type Release uint8
+
+// The moments of a release.
+const (
+	AtEnd Release = iota
+	AtErasure
+	AtAcceptance
+)
+
+// Pace is how a request goes through many nodes.
+type Pace struct {
+	Window   int
+	Release  Release
+	BySubnet bool // subnets take turns, and Arrange widens the window
+}
+
+// For returns the default pace of a request whose end is awaited. Verb and target are those of a job.
+func For(verb, target string) Pace {
+	switch verb {
+	case "power":
+		return forPower(node.PowerState(target))
+	case "provision":
+		return forProvision(target)
+	default:
+		return Pace{Window: Usual}
+	}
+}
+
+func forPower(target node.PowerState) Pace {
+	switch target {
+	case node.PowerOn:
+		return Pace{Window: Usual, BySubnet: true}
+	case node.PowerOff, node.SoftPowerOff: // a cooling failure leaves no time
+		return Pace{Window: Usual, Release: AtAcceptance}
+	default:
+		return Pace{Window: Usual}
+	}
+}
+
+func forProvision(verb string) Pace {
+	switch node.VerbEvent(verb) {
+	case "manage":
+		return Pace{Window: Reading}
+	case "provide", "clean", "inspect", "deploy":
+		return Pace{Window: Booting, Release: AtErasure}
+	default: // it may hit machines in use, so a mistake must have time to show
+		return Pace{Window: Usual, Release: AtErasure}
+	}
+}
+
+// Chosen returns the pace of a user who has set one, or who does not wait. fanout and waveSize are 0 if they were not given, and
+// usual is the window without them.
+func Chosen(fanout, waveSize, usual int) Pace {
+	return Pace{Window: cmp.Or(fanout, min(max(usual, waveSize), Most))}
+}
+
+// erases reports whether a machine is erasing its disks, which may take hours and uses nothing that machines share.
+func erases(state node.State, cleanStep map[string]any) bool {
+	cleans := state == node.Cleaning || state == node.CleanWait
+	return cleans && strings.HasPrefix(node.Text(cleanStep["step"]), "erase_devices")
+}
