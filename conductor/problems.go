@@ -91,4 +91,7 @@ func (c *Conductor) healthMetrics(out scrape) {
 		out.add("conductor_health_readings_total", "Readings by the health checks.", float64(count), prometheus.Labels{"reading": reading})
 	}
 	out.add("conductor_health_failures_total", "Readings by the health checks that have failed.", float64(w.Failures.Load()), nil)
+	late, longest := c.visits.Lag()
+	out.add("conductor_health_late_nodes", "Nodes of this conductor whose health check has been due for over an interval.", float64(late), nil)
+	out.add("conductor_health_lag_seconds", "How long the oldest health check that has not begun has been due.", longest.Seconds(), nil)
 }

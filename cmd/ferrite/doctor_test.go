@@ -116,6 +116,7 @@ conductor_bmc_request_seconds_count{vendor="acme",code="ok"} 20
 		{"a corrected class", ward{metrics: corrected, fleet: class("0", "0", "0")}, "BMCs: ipmi / acme", doctor.OK, "0 refuse the login; "},
 		{"a full disk", ward{metrics: "conductor_disk_low 1\n"}, "conductor: disk", doctor.Fail, "refused"},
 		{"a slow controller", ward{metrics: "conductor_redfish_slow_controllers 2\n"}, "conductor: slow controllers", doctor.Warn, "too slow"},
+		{"late health checks", ward{metrics: "conductor_health_late_nodes 70\nconductor_health_lag_seconds 1380.4\n"}, "conductor: health lag", doctor.Warn, "70 nodes of this conductor are over an interval late, by up to 23m0s"},
 		{"a limit of Redfish", ward{metrics: "conductor_bmc_rate_short{setting=\"redfish.connect_rate\"} 1\n"}, "conductor: rates", doctor.Warn, "allowed by redfish.connect_rate"},
 		{"nodes that were never read", ward{metrics: "conductor_power_unread_nodes 50\nconductor_power_overdue_nodes 44\n"}, "conductor: power sync", doctor.Warn, "never read 44"},
 		{"old power states", ward{metrics: "conductor_power_age_seconds_bucket{le=\"300\"} 5\nconductor_power_age_seconds_bucket{le=\"900\"} 10\nconductor_power_age_seconds_bucket{le=\"+Inf\"} 10\n"}, "conductor: power sync", doctor.Warn, "5 minutes"},

@@ -13,14 +13,21 @@ import (
 
 	"ferrite/bmc"
 	"ferrite/internal/ctxtime"
+	"ferrite/internal/openfiles"
 	"ferrite/internal/visits"
 	"ferrite/inventory/health"
 	"ferrite/node"
 )
 
 const (
-	workers = 32 // for the urgent visits, and as many for the others
-	// A network's rate limit is shared by its visits. It may leave them nothing, and then they must not hold all workers.
+	// mostRoutine bounds the memory of routine visits. It keeps the default interval for a third of 50,000 machines at 27 s a visit.
+	mostRoutine = 512
+	mostUrgent  = 32
+	// mostSharingRate leaves each IPMI visit enough of ipmi.rate to end within longestVisit.
+	mostSharingRate = 32
+	// filesPerVisit gives the routine visits at most an eighth of the process's files, since each may hold a connection.
+	filesPerVisit = 8
+	// A network's rate limit is shared by its visits. It may leave them nothing, and then they must not hold all places.
 	routineInNetwork = 4 // so many IPMI machines with 200 sensors are read within longestVisit
 	urgentInNetwork  = 16
 	commitTimeout    = 10 * time.Second
@@ -60,9 +67,10 @@ type Watcher struct {
 // Run works until ctx ends.
 func (w *Watcher) Run(ctx context.Context) error {
 	w.pace = paceOf(w.Interval)
-	urgent := w.Visits.Begin(ctx, visits.Limits{Most: workers, InNetwork: urgentInNetwork, Urgent: true})
+	urgent := w.Visits.Begin(ctx, visits.Limits{Most: mostUrgent, InNetwork: urgentInNetwork, Urgent: true, LateAfter: w.Interval})
 	defer urgent.Wait()
-	routine := w.Visits.Begin(ctx, visits.Limits{Most: workers, InNetwork: routineInNetwork})
+	most := min(mostRoutine, openfiles.Limit()/filesPerVisit)
+	routine := w.Visits.Begin(ctx, visits.Limits{Most: most, InNetwork: routineInNetwork, SharingRate: mostSharingRate, LateAfter: w.Interval})
 	defer routine.Wait()
 	tidied := time.Now()
 	for ctxtime.Sleep(ctx, ctxtime.ToBeat(w.pace.tick)) {

@@ -71,6 +71,7 @@ type site struct {
 	mu      sync.Mutex // guards the fields below
 	hosts   map[string]*host
 	slow    time.Duration // of a reading of the parts
+	slowLog time.Duration // of a reading of the log
 	refuses error         // of each commit
 	commits int
 	gets    map[persistence.Kind]int // records that were read
@@ -157,7 +158,12 @@ func (s *site) Examine(ctx context.Context, n *node.Node) (health.Findings, erro
 	return health.Findings{Faults: h.faults, Parts: map[string]bool{supply.ID: true}}, nil
 }
 
-func (s *site) News(_ context.Context, n *node.Node, from health.Position) (health.News, error) {
+func (s *site) News(ctx context.Context, n *node.Node, from health.Position) (health.News, error) {
+	s.mu.Lock()
+	slow := s.slowLog
+	s.mu.Unlock()
+	ctxtime.Sleep(ctx, slow)
+
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	h := s.hosts[n.UUID]
@@ -197,7 +203,7 @@ func (s *site) healthOf(i int) string {
 
 // placeOf gives each node a BMC of its own, unless its description names one.
 func placeOf(n *node.Node) visits.Visit {
-	return visits.Visit{Node: n.UUID, Controller: cmp.Or(n.Description, n.Name), Network: n.Shard, Access: n.DriverInfo}
+	return visits.Visit{Node: n.UUID, Controller: cmp.Or(n.Description, n.Name), Network: n.Shard, Access: n.DriverInfo, SharesRate: n.Driver == "ipmi"}
 }
 
 func nothing()                         {}
@@ -300,7 +306,7 @@ func TestAFaultWithoutAStatusOrAnEntryIsFoundWithinADay(t *testing.T) {
 }
 
 func TestAStarvedNetworkDelaysNoOther(t *testing.T) {
-	const nodes = 4 * workers
+	const nodes = 4 * mostUrgent
 	onFakeClock(t, nodes+1, func(t *testing.T, s *site) {
 		for i := range nodes {
 			s.write(i, func(n *node.Node) { n.Shard = "starved" })

@@ -6,6 +6,7 @@ package visits
 import (
 	"context"
 	"slices"
+	"time"
 )
 
 // Limits bound the visits of a group that run at once.
@@ -13,6 +14,17 @@ type Limits struct {
 	Most      int
 	InNetwork int  // in one known network, whose rate limit they share; 0 = no limit
 	Urgent    bool // they go before those of other groups
+
+	SharingRate int           // so many visits with SharesRate fill the group; 0 = they count like the others
+	LateAfter   time.Duration // of waiting, for Scheduler.Lag; 0 = the group is left out there
+}
+
+// placesOf returns how much of Most a visit takes.
+func (l Limits) placesOf(v *Visit) int {
+	if v.SharesRate && l.SharingRate > 0 {
+		return max(1, l.Most/l.SharingRate)
+	}
+	return 1
 }
 
 // Group is visits that share limits and a context.
@@ -25,13 +37,19 @@ type Group struct {
 	networks         map[string]*network
 	queued           []*network // those with visits that wait, in the order of their arrival
 	running, waiting int
+	places           int // that the running visits take
 }
 
 // network is a group's visits to one network.
 type network struct {
-	waiting []*Visit
+	waiting []waiter // the oldest first
 	running int
 	lost    int // visits in a row that have failed
+}
+
+type waiter struct {
+	*Visit
+	since time.Time
 }
 
 // load counts failures as visits, so that a rack whose BMCs have just died does not keep the others waiting.
@@ -41,6 +59,7 @@ func (n *network) load() int { return n.running + n.lost }
 func (g *Group) Go(all ...Visit) {
 	g.s.mu.Lock()
 	defer g.s.mu.Unlock()
+	now := time.Now()
 	for i := range all {
 		n := g.networks[all[i].Network]
 		if n == nil {
@@ -50,7 +69,7 @@ func (g *Group) Go(all ...Visit) {
 		if len(n.waiting) == 0 {
 			g.queued = append(g.queued, n)
 		}
-		n.waiting = append(n.waiting, &all[i])
+		n.waiting = append(n.waiting, waiter{&all[i], now})
 	}
 	g.waiting += len(all)
 	g.s.dispatch()
@@ -83,7 +102,7 @@ func (g *Group) closeIfIdle() (missed int, closed bool) {
 
 // take returns the first visit with a free controller, from the network with the least load; nil = none can begin.
 func (g *Group) take() *Turn {
-	full := g.running >= g.limits.Most
+	full := g.places >= g.limits.Most
 	if full || g.waiting == 0 || g.ctx.Err() != nil {
 		return nil
 	}
@@ -104,19 +123,20 @@ func (g *Group) take() *Turn {
 	if best == nil {
 		return nil
 	}
-	t := &Turn{group: g, network: best, visit: best.waiting[first]}
+	t := &Turn{group: g, network: best, visit: best.waiting[first].Visit}
 	copy(best.waiting[1:], best.waiting[:first]) // few are before it, and thousands may be behind it
-	best.waiting[0], best.waiting = nil, best.waiting[1:]
+	best.waiting[0], best.waiting = waiter{}, best.waiting[1:]
 	if len(best.waiting) == 0 {
 		g.queued = slices.DeleteFunc(g.queued, func(n *network) bool { return n == best })
 	}
 	best.running++
 	g.running++
+	g.places += g.limits.placesOf(t.visit)
 	g.waiting--
 	return t
 }
 
-func (g *Group) isFree(v *Visit) bool { return !g.s.taken[v.controller()] }
+func (g *Group) isFree(w waiter) bool { return !g.s.taken[w.controller()] }
 
 func (g *Group) isCrowded(n *network) bool {
 	return g.limits.InNetwork > 0 && n.running >= g.limits.InNetwork && n.waiting[0].Network != ""
@@ -134,6 +154,7 @@ func (g *Group) done(t *Turn) {
 		delete(g.networks, t.visit.Network)
 	}
 	g.running--
+	g.places -= g.limits.placesOf(t.visit)
 	if g.running == 0 {
 		select {
 		case g.idle <- struct{}{}:

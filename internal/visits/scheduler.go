@@ -7,6 +7,7 @@ import (
 	"cmp"
 	"context"
 	"slices"
+	"sort"
 	"sync"
 	"time"
 )
@@ -24,6 +25,7 @@ type Visit struct {
 	Controller string // the address that answers for it, which blades share; "" = it shares none
 	Network    string // of that address; "" = unknown
 	Access     any    // how the machine is reached. A change ends its back-off, because it may be the fix.
+	SharesRate bool   // its requests share one rate limit with those to all networks, so that more visits at once only make each longer
 	Run        func(context.Context, *Turn)
 }
 
@@ -48,6 +50,23 @@ func (s *Scheduler) Begin(ctx context.Context, limits Limits) *Group {
 	}
 	s.line(g)
 	return g
+}
+
+// Lag returns how many visits have waited for longer than their group's LateAfter, and the longest wait in such groups.
+func (s *Scheduler) Lag() (late int, longest time.Duration) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	now := time.Now()
+	for _, g := range s.groups {
+		if g.limits.LateAfter == 0 {
+			continue
+		}
+		for _, n := range g.queued {
+			longest = max(longest, now.Sub(n.waiting[0].since))
+			late += sort.Search(len(n.waiting), func(i int) bool { return now.Sub(n.waiting[i].since) <= g.limits.LateAfter })
+		}
+	}
+	return late, longest
 }
 
 // line puts a group behind the others of its kind. mu is held.

@@ -115,3 +115,33 @@ func TestANetworkHasItsShare(t *testing.T) {
 		assert.ElementsMatch(t, []string{"0 0s", "1 1s", "2 0s", "3 0s"}, d.lines)
 	})
 }
+
+func TestFewVisitsThatShareARateFillAGroup(t *testing.T) {
+	onFakeClock(t, func(t *testing.T, s *Scheduler, d *diary) {
+		g := s.Begin(t.Context(), Limits{Most: 8, SharingRate: 2})
+		for i := range 6 {
+			v := d.visit(fmt.Sprint(i), "", "", time.Duration(i+1)*time.Second, nil)
+			v.SharesRate = i < 3
+			g.Go(v)
+		}
+		g.Wait()
+		assert.ElementsMatch(t, []string{"0 0s", "1 0s", "2 1s", "3 2s", "4 2s", "5 2s"}, d.lines)
+	})
+}
+
+func TestLagCountsTheVisitsThatHaveWaitedTooLong(t *testing.T) {
+	onFakeClock(t, func(t *testing.T, s *Scheduler, d *diary) {
+		g, other := s.Begin(t.Context(), Limits{Most: 1, LateAfter: time.Minute}), s.Begin(t.Context(), Limits{Most: 1})
+		for _, name := range []string{"runs", "waits", "waits too"} {
+			g.Go(d.visit(name, "", "a", time.Hour, nil))
+			other.Go(d.visit("other "+name, "", "a", time.Hour, nil))
+			time.Sleep(45 * time.Second)
+		}
+		late, longest := s.Lag()
+		assert.Equal(t, 1, late)
+		assert.Equal(t, 90*time.Second, longest)
+
+		g.Wait()
+		other.Wait()
+	})
+}

@@ -43,6 +43,7 @@ func (e *examination) figures() {
 	e.backlog()
 	e.powerSync()
 	e.failedReadings()
+	e.healthLag()
 	e.commitBacklog()
 	e.replica()
 	e.rates()
