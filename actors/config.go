@@ -107,7 +107,7 @@ func (c Config) Defaults() Config {
 		c.IdleTime = time.Second
 	}
 	if c.MaxOperations == 0 {
-		c.MaxOperations = 8192
+		c.MaxOperations = 20_000 // a third of the largest cluster can shut down at once
 	}
 	c.Settings = config.Complete(c.Settings)
 	if c.Policy.Valid == 0 {

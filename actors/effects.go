@@ -31,38 +31,8 @@ func (f *Fleet) run(self *seat, line fair.Line, n *node.Node, e node.Effect) {
 	f.stats.operations.Add(1)
 	f.workers.Schedule(func() {
 		defer f.stats.operations.Add(-1)
-		holdEnds := time.Now().Add(e.Hold)
-		if done, ended := f.endEarly(n, e, holdEnds); ended {
-			o.msg = done
-			f.report(n.UUID, self, o, o)
-			return
-		}
-		if e.Hold > 0 && !f.runner.Sleep(time.Until(holdEnds)) { // S11: all at the same time, however many were taken over
-			f.settled(o)
-			return
-		}
-		if !f.awaitLogs(n, e) {
-			f.settled(o)
-			return
-		}
-		cleared, begins := f.clearance(n, e)
-		if cleared.Sight != nil && f.ctx.Err() != nil { // a look that a shutdown has cut short shows nothing
-			f.settled(o)
-			return
-		}
+		sight, begins := f.prepare(self, n, &e, o)
 		if !begins {
-			o.msg = cleared
-			f.report(n.UUID, self, o, o)
-			return
-		}
-		refusal, finished := f.switchRelatedNodes(n, e)
-		if !finished {
-			f.settled(o)
-			return
-		}
-		if refusal != "" {
-			o.msg = refusedEffect(e, refusal)
-			f.report(n.UUID, self, o, o)
 			return
 		}
 		// A forced release must not queue behind the operations it ends, and neither a long download nor a slow service may take their slots.
@@ -74,26 +44,75 @@ func (f *Fleet) run(self *seat, line fair.Line, n *node.Node, e node.Effect) {
 			}
 			defer f.slots.Leave(line)
 		}
-		d, finished := f.perform(n, e)
-		if !finished {
+		if d, finished := f.perform(n, e); finished {
+			d.Sight = sight
+			f.conclude(self, line, n, &e, &d, o)
+		} else {
 			f.settled(o)
-			return
 		}
-		if d.Op, d.Phase, d.Count = e.Op, e.Phase, e.Count; e.Kind == node.DrivePower || e.Kind == node.Verify {
-			d.Address = f.locate(n)
-		}
-		d.State, d.Sight = d.State.Settled(), cleared.Sight
-		if n.LooksAfter(d) {
-			d.Sight = new(f.lookAt(n, false))
-		}
-		o.msg = d
-		if e.Kind == node.RunStep && d.Task != "" {
-			failpoint.Reach("taken", n.UUID)
-		}
-		failpoint.Reach("after-reply", n.UUID)
-		o.leave = f.flows.QueueOutcome(f.ctx, line, n, e)
-		f.report(n.UUID, self, o, o)
 	})
+}
+
+// prepare does what comes before an effect, and returns what it has seen of the machine. If the effect does not begin, it has
+// dealt with the outcome.
+//
+// It and conclude are functions of their own, and take pointers, to keep the stack of a waiting effect small: a whole fleet may be
+// shutting down.
+func (f *Fleet) prepare(self *seat, n *node.Node, e *node.Effect, o *outcome) (_ *node.Sight, begins bool) {
+	holdEnds := time.Now().Add(e.Hold)
+	if done, ended := f.endEarly(n, *e, holdEnds); ended {
+		o.msg = done
+		f.report(n.UUID, self, o, o)
+		return nil, false
+	}
+	if e.Hold > 0 && !f.runner.Sleep(time.Until(holdEnds)) { // S11: all at the same time, however many were taken over
+		f.settled(o)
+		return nil, false
+	}
+	if !f.awaitLogs(n, *e) {
+		f.settled(o)
+		return nil, false
+	}
+	cleared, begins := f.clearance(n, *e)
+	if cleared.Sight != nil && f.ctx.Err() != nil { // a look that a shutdown has cut short shows nothing
+		f.settled(o)
+		return nil, false
+	}
+	if !begins {
+		o.msg = cleared
+		f.report(n.UUID, self, o, o)
+		return nil, false
+	}
+	refusal, finished := f.switchRelatedNodes(n, *e)
+	if !finished {
+		f.settled(o)
+		return nil, false
+	}
+	if refusal != "" {
+		o.msg = refusedEffect(*e, refusal)
+		f.report(n.UUID, self, o, o)
+		return nil, false
+	}
+	return cleared.Sight, true
+}
+
+// conclude reports the outcome of an effect that was performed.
+func (f *Fleet) conclude(self *seat, line fair.Line, n *node.Node, e *node.Effect, d *node.Done, o *outcome) {
+	d.Op, d.Phase, d.Count = e.Op, e.Phase, e.Count
+	if e.Kind == node.DrivePower || e.Kind == node.Verify {
+		d.Address = f.locate(n)
+	}
+	d.State = d.State.Settled()
+	if n.LooksAfter(*d) {
+		d.Sight = new(f.lookAt(n, false))
+	}
+	o.msg = *d
+	if e.Kind == node.RunStep && d.Task != "" {
+		failpoint.Reach("taken", n.UUID)
+	}
+	failpoint.Reach("after-reply", n.UUID)
+	o.leave = f.flows.QueueOutcome(f.ctx, line, n, *e)
+	f.report(n.UUID, self, o, o)
 }
 
 // refusedEffect is the outcome of an effect that was not begun.

@@ -126,7 +126,7 @@ func TestAWaitOutlastsItsConductorAndEndsIfTheNodeHasMovedOn(t *testing.T) {
 	provisionAll(t, "n1", "manage")
 	var accepted atomic.Bool
 	var polls atomic.Int32
-	proxy := intercepting(t, address, func(w http.ResponseWriter, r *http.Request) bool {
+	proxy := intercepting(t, address, func(_ http.ResponseWriter, r *http.Request) bool {
 		if r.Method == http.MethodPut {
 			accepted.Store(true)
 		}
