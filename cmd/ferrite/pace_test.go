@@ -58,9 +58,12 @@ func TestTheWorkSetsTheWindowUnlessTheUserDoes(t *testing.T) { // J9
 	}
 	assert.Regexp(t, "^2\n.*wanted 1 to 10000", transcript("node power on n1 --fanout 10001"))
 
-	for flags, window := range map[string]int{"": 256, "--max-failures 0": 64, "--wave-size 100": 100} {
-		succeeds(t, "node provision active n1 --detach --yes") // it fails, because the node is manageable
-		succeeds(t, "job retry "+newestJob(t, api).UUID+" "+flags)
+	for flags, window := range map[[2]string]int{
+		{"", ""}: 256, {"", "--max-failures 0"}: 64, {"", "--wave-size 100"}: 100,
+		{"--fanout 64", ""}: 64, {"--wave-size 10", "--wave-size 100"}: 100, {"--fanout 5", "--wave-size 100"}: 5,
+	} {
+		succeeds(t, "node provision active n1 --detach --yes "+flags[0]) // it fails, because the node is manageable
+		succeeds(t, "job retry "+newestJob(t, api).UUID+" "+flags[1])
 		assert.Equal(t, window, newestJob(t, api).Concurrency, flags)
 	}
 }

@@ -112,8 +112,7 @@ func (m *Runner) Await(ctx context.Context, name, state string, wait func(contex
 	f.endsAtHold = m.endsAtHold()
 	for {
 		_, err := wait(ctx)
-		outlasts := isOutage(err) && time.Since(f.seenAt) < longestOutage
-		if !outlasts || !ctxtime.Sleep(ctx, time.Second) {
+		if !mayOutlast(ctx, err, f.seenAt) {
 			return state, err
 		}
 	}
@@ -122,7 +121,8 @@ func (m *Runner) Await(ctx context.Context, name, state string, wait func(contex
 // endsAtHold reports whether the command stops waiting for a node that needs a person. A user who gives a timeout may be that person.
 func (m *Runner) endsAtHold() bool { return m.job.request.Verb != "power" && !m.given("timeout") }
 
-// isOutage reports whether a read has failed for want of a conductor.
-func isOutage(err error) bool {
-	return client.Status(err) == http.StatusServiceUnavailable || errors.As(err, new(*url.Error))
+// mayOutlast reports, after a pause, whether a wait should go on that has failed for want of a conductor. seenAt is its last answer.
+func mayOutlast(ctx context.Context, err error, seenAt time.Time) bool {
+	isOutage := client.Status(err) == http.StatusServiceUnavailable || errors.As(err, new(*url.Error))
+	return isOutage && time.Since(seenAt) < longestOutage && ctxtime.Sleep(ctx, time.Second)
 }

@@ -7,6 +7,7 @@ import (
 	"cmp"
 	"context"
 	"errors"
+	"time"
 
 	"ferrite/client"
 	"ferrite/cmd/ferrite/internal/ui"
@@ -25,14 +26,20 @@ func (m *Runner) waitJob(ctx context.Context, id string, meter *Meter) (_ *clien
 	waiting, stop := context.WithCancel(ctx)
 	defer stop()
 	var steps round
-	job, err := api.WaitJob(waiting, id, func(job *client.Job) {
+	seenAt := time.Now()
+	progress := func(job *client.Job) {
+		seenAt = time.Now()
 		meter.ShowJob(job)
 		hasSteps := m.Wait && m.Steps != nil && !m.job.dryRun
 		if hasSteps && m.readSome(waiting, job, &steps) && m.endsAtHold() {
 			held = steps.held
 			stop()
 		}
-	})
+	}
+	job, err := api.WaitJob(waiting, id, progress)
+	for mayOutlast(waiting, err, seenAt) {
+		job, err = api.WaitJob(waiting, id, progress)
+	}
 	if waiting.Err() == nil {
 		return job, nil, err
 	}
@@ -87,8 +94,11 @@ func (m *Runner) followJob(ctx context.Context, id string, names []string, resul
 	return nil
 }
 
-// readsPerPoll bounds the nodes that are read after one poll of a job, which may have all its nodes under way.
-const readsPerPoll = 256
+// These bound the reading of nodes after one poll of a job, which may have all its nodes under way.
+const (
+	readsPerPoll = 256
+	readingTime  = time.Second
+)
 
 // round goes through the running nodes of a job again and again, for the display of their steps.
 type round struct {
@@ -103,9 +113,13 @@ func (m *Runner) readSome(ctx context.Context, job *client.Job, r *round) (stuck
 	if len(r.unread) == 0 {
 		m.beginRound(ctx, job.UUID, r)
 	}
-	some := r.unread[:min(len(r.unread), readsPerPoll)]
-	r.unread = r.unread[len(some):]
-	for _, name := range some {
+	began := time.Now()
+	for range min(len(r.unread), readsPerPoll) {
+		if time.Since(began) > readingTime {
+			break
+		}
+		name := r.unread[0]
+		r.unread = r.unread[1:]
 		n, err := m.job.api.GetNode(ctx, name)
 		if err != nil {
 			continue
