@@ -22,8 +22,9 @@ const (
 	// Without load, garbage does not take the heap beyond calmHeap, so that 50,000 nodes rest in 1 GB. A heap that does
 	// not fit regains room as it grows.
 	calmHeap     = 750e6
-	leastPercent = 25 // the collector's work rises steeply below that
-	step         = 5  // setting the target stops the world, so it follows the heap in steps of this percentage
+	burstHeap    = 1200e6 // the same in a burst, so that they can all shut down in 2 GB; half the live heap is room in any case
+	leastPercent = 25     // the collector's work rises steeply below that
+	step         = 5      // setting the target stops the world, so it follows the heap in steps of this percentage
 )
 
 // load is what the process is doing.
@@ -119,12 +120,15 @@ func percentFor(live, most uint64, l load) int {
 	room := live
 	switch l {
 	case calm:
-		room = min(room, max(live, calmHeap)-min(live, calmHeap))
+		room = min(room, distance(live, calmHeap))
 	case burst:
 		room += min(live*maxExtraPercent/100, maxExtraBytes)
+		room = min(room, max(distance(live, burstHeap), live/2))
 	case backlog:
 	}
 
 	room = min(room, most-min(most, live))
 	return int(max(100*room/live/step*step, leastPercent))
 }
+
+func distance(a, b uint64) uint64 { return max(a, b) - min(a, b) }

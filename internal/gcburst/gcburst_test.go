@@ -78,7 +78,8 @@ func TestALargeHeapUsesSpareMemoryOnlyUnderLoad(t *testing.T) {
 	require.Equal(t, leastPercent, percentFor(600e6, unlimited, calm))
 	require.Equal(t, 75, percentFor(4*calmHeap, unlimited, calm))
 	require.Equal(t, usualPercent, percentFor(600e6, unlimited, backlog))
-	require.Equal(t, 140, percentFor(600e6, unlimited, burst))
+	require.Equal(t, 155, percentFor(450e6, unlimited, burst))
+	require.Equal(t, 50, percentFor(800e6, unlimited, burst), "a fleet that shuts down")
 }
 
 func TestTheSmallestKnownLimitSetsTheTarget(t *testing.T) {
