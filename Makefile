@@ -123,9 +123,9 @@ bench-large: build ## lists and PATCH over 500,000 nodes against 50,000: five mi
 	$(BIN) bench api --bmcs 500000 --clients 64 --rounds 1 --for 5s --only 'GET,list,all nodes,PATCH'
 
 .PHONY: bench-ironic
-bench-ironic: build ## Ferrite beside Debian's Ironic, which it installs with MariaDB: about 40 minutes on a quiet machine
+bench-ironic: build ## Ferrite beside Debian's Ironic, which it installs with MariaDB: about half an hour on a quiet machine
 	@scripts/test-deps ironic
-	$(BIN) bench ironic --out bench/results
+	$(BIN) bench ironic --bmcs 200 --wait 75s --out bench/results
 
 .PHONY: bench-weight
 bench-weight: build ## real nodes against bare ones, then 50,000 real ones: an hour and 15 GB of disk in TMPDIR

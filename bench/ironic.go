@@ -5,9 +5,8 @@ package bench
 
 import (
 	"context"
+	"errors"
 	"fmt"
-	"os"
-	"path/filepath"
 	"slices"
 	"strings"
 	"time"
@@ -18,12 +17,13 @@ import (
 // IronicConfig says how Ferrite is compared with Ironic.
 type IronicConfig struct {
 	BMCs     int
-	Large    int           // BMCs of Ferrite's further turn, from which its largest fleet is computed
+	Large    int           // IPMI BMCs that Ferrite reads at full speed
+	Rounds   int           // of the rates and the takeover; 0 = 1
 	Interval time.Duration // of the power sync, in whole seconds
 	Wait     time.Duration // for the consoles of a killed conductor
-	Parts    []string      // "ipmi", "redfish", "takeover"
+	Parts    []string      // "ipmi", "redfish", "ipmi-rate", "redfish-rate", "takeover"
 
-	Endpoint string // a running service that takes the place of Debian's Ironic, without a takeover; "" = none
+	Endpoint string // a running service that takes the place of Debian's Ironic, in the first two parts; "" = none
 	PIDs     []int  // its processes; nil = its CPU and memory are not measured
 
 	Dir       string // for the services' data
@@ -38,48 +38,55 @@ var ErrNodesRemain = outside.ErrNodesRemain
 const (
 	ironicBench  = "ironic"
 	takeoverPart = "takeover"
-	largeFerrite = us + " large"
+	rateSuffix   = "-rate" // of a part, after its protocol
 
-	takeoverConductors = 3
-	takeoverNodes      = 60
+	takeoverNodes = 60
 )
 
 // product is a contender that is measured from outside.
 type product struct {
 	name  string
-	bmcs  int
 	start func(context.Context, outside.Setup) (*outside.Service, error)
+	slow  bool // it gets one takeover, and no turn at full speed
+}
+
+// comparison is a run of Ironic.
+type comparison struct {
+	IronicConfig
+	report   *Report
+	products []product // Ferrite is the last
 }
 
 // Ironic gives Ferrite and Ironic the same work in turns, through Ironic's API, and judges it at simulated BMCs.
+// A part that fails does not keep the others from running.
 func Ironic(ctx context.Context, cfg IronicConfig) (*Report, error) {
-	r := newReport(ironicBench, cfg.BMCs, 1)
+	cfg.Rounds = max(1, cfg.Rounds)
+	r := newReport(ironicBench, cfg.BMCs, cfg.Rounds)
 	r.Notes = cfg.method()
 	peers, err := cfg.peers(ctx, r)
 	if err != nil {
 		return nil, err
 	}
+	c := comparison{cfg, r, append(peers, product{name: us, start: outside.Ferrite{Binary: cfg.Self}.Start})}
 
-	ferrite := outside.Ferrite{Binary: cfg.Self}
+	var failures error
 	for _, part := range cfg.Parts {
-		products := append(slices.Clone(peers), product{us, cfg.BMCs, ferrite.Start})
-		if part != takeoverPart {
-			products = append(products, product{largeFerrite, cfg.Large, ferrite.Start})
+		if err := c.run(ctx, part); err != nil {
+			failures = errors.Join(failures, fmt.Errorf("%s: %w", part, err))
 		}
-
-		for _, p := range products {
-			if err := cfg.turn(ctx, r, p, part); err != nil {
-				return nil, fmt.Errorf("%s: %w", turnName(p.name, part), err)
-			}
+		if ctx.Err() != nil || errors.Is(failures, ErrNodesRemain) {
+			break
 		}
-		for _, p := range peers {
-			r.compare(r.find(turnName(p.name, part)), r.find(turnName(us, part)), figCPU)
-		}
+	}
+	if failures != nil {
+		return nil, failures
 	}
 	return r, nil
 }
 
 func turnName(product, part string) string { return product + ", " + part }
+
+func isRate(part string) bool { return strings.HasSuffix(part, rateSuffix) }
 
 // peers returns Ferrite's opponents, and notes their versions.
 func (c IronicConfig) peers(ctx context.Context, r *Report) ([]product, error) {
@@ -87,9 +94,15 @@ func (c IronicConfig) peers(ctx context.Context, r *Report) ([]product, error) {
 		if slices.Contains(c.Parts, takeoverPart) {
 			return nil, fmt.Errorf("the bench kills no conductor of a running service: leave out %s", takeoverPart)
 		}
+		if slices.ContainsFunc(c.Parts, isRate) {
+			return nil, errors.New("the bench cannot set a running service to full speed: leave out the rates")
+		}
 		service, err := outside.Running(c.Endpoint, c.PIDs)
+		if err != nil {
+			return nil, err
+		}
 		running := func(context.Context, outside.Setup) (*outside.Service, error) { return service, nil }
-		return []product{{"endpoint", c.BMCs, running}}, err
+		return []product{{name: "endpoint", start: running}}, service.CheckEmpty(ctx) // now, because its turn is the last
 	}
 
 	installed, err := outside.IronicVersion(ctx)
@@ -101,83 +114,38 @@ func (c IronicConfig) peers(ctx context.Context, r *Report) ([]product, error) {
 	_, r.Versions["mariadb"], _ = strings.Cut(version(outside.MariaDB), "Ver ")
 
 	return []product{
-		{"ironic", c.BMCs, outside.Ironic{}.Start},
-		{"ironic tuned", c.BMCs, outside.Ironic{Tuned: true}.Start},
+		{name: "ironic", start: outside.Ironic{}.Start, slow: true},
+		{name: "ironic tuned", start: outside.Ironic{Tuned: true}.Start},
 	}, nil
 }
 
-// turn adds a product's row for one part.
-func (c IronicConfig) turn(ctx context.Context, r *Report, p product, part string) error {
-	row := r.row(turnName(p.name, part), "")
-	say := func(format string, args ...any) { c.say(row.Name+": "+format, args...) }
-	t := outside.Turn{Protocol: outside.Protocol(part), Machines: p.bmcs, Interval: c.Interval, Say: say}
+// run adds the rows and ratios of one part.
+func (c comparison) run(ctx context.Context, part string) error {
+	entrants := c.entrants(part)
+	ferrite, peers := entrants[len(entrants)-1], entrants[:len(entrants)-1]
 
-	measure := c.measureSync
-	if part == takeoverPart {
-		t.Protocol, t.Machines = outside.IPMI, takeoverNodes
-		measure = c.measureTakeover
-	}
-	row.Nodes = t.Machines
-
-	say("starting")
-	if err := measure(ctx, p, t, row); err != nil {
-		return err
+	var err error
+	switch ferrite.purpose {
+	case outside.ForWatch:
+		err = c.arriveAndWatch(ctx, entrants)
+	case outside.ForRate:
+		err = c.inRounds(ctx, entrants, measureRate)
+	case outside.ForTakeover:
+		err = c.inRounds(ctx, entrants, c.measureTakeover)
 	}
 
-	row.sum()
+	for _, peer := range peers {
+		c.report.compare(peer.row, ferrite.row, figCPU)
+		c.report.compare(ferrite.row, peer.row, figMostReadings)
+	}
+	return errors.Join(err, c.save())
+}
+
+// save passes on the report so far.
+func (c comparison) save() error {
+	c.report.sum()
 	if c.AfterTurn == nil {
 		return nil
 	}
-	return c.AfterTurn(r)
-}
-
-// start runs a product in a new folder.
-func (c IronicConfig) start(ctx context.Context, p product, conductors int) (*outside.Service, error) {
-	dir, err := os.MkdirTemp(c.Dir, plain(p.name))
-	if err == nil {
-		dir, err = filepath.Abs(dir)
-	}
-	if err != nil {
-		return nil, err
-	}
-	return p.start(ctx, outside.Setup{Dir: dir, Conductors: conductors, Interval: c.Interval})
-}
-
-func (c IronicConfig) measureSync(ctx context.Context, p product, t outside.Turn, row *Row) error {
-	service, err := c.start(ctx, p, 1)
-	if err != nil {
-		return err
-	}
-	defer service.Stop()
-
-	f, err := t.Sync(ctx, service)
-	if err != nil {
-		return err
-	}
-
-	row.setSync(t, f)
-	switch p.name {
-	case us: // an idle conductor's costs dominate a small fleet
-	case largeFerrite:
-		row.setLargestByCosts(t, f)
-	default:
-		row.setLargestBySweep(t, f)
-	}
-	return nil
-}
-
-func (c IronicConfig) measureTakeover(ctx context.Context, p product, t outside.Turn, row *Row) error {
-	service, err := c.start(ctx, p, takeoverConductors)
-	if err != nil {
-		return err
-	}
-	defer service.Stop()
-
-	f, err := t.Takeover(ctx, service, c.Wait)
-	if err != nil {
-		return err
-	}
-
-	row.setTakeover(f)
-	return nil
+	return c.AfterTurn(c.report)
 }

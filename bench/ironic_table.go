@@ -32,13 +32,14 @@ var comparedFigures = []comparedFigure{
 	{figRate, "readings a second", notJudged},
 	{"age_max_s", "age of the oldest state, in seconds", lessIsBetter},
 	{"notice_s", "seconds to notice a change", lessIsBetter},
-	{"early_cpu_percent", "% of a core in the first two intervals", lessIsBetter},
-	{"cpu_percent", "% of a core in the third", lessIsBetter},
-	{figCPU, "us of CPU for a reading in the third", lessIsBetter},
-	{"memory_mb", "MB of memory", lessIsBetter},
-	{"sweep_s", "seconds of the fastest sweep; Ferrite's fills the interval", notJudged},
-	{figLargest, "largest fleet that keeps the interval (computed)", moreIsBetter},
-	{"power_accepted_s", "seconds until a power request is accepted", lessIsBetter},
+	{figMostReadings, "most readings a second", moreIsBetter},
+	{"busy_cores", "cores that it keeps busy", notJudged},
+	{"cpu_percent", "% of a core", lessIsBetter},
+	{figCPU, "us of CPU for a reading", lessIsBetter},
+	{"memory_mb", "MB of memory (PSS) of all its processes", lessIsBetter},
+	{"anonymous_mb", "MB of anonymous memory", lessIsBetter},
+	{"power_accepted_s", "seconds until a power-off is accepted", lessIsBetter},
+	{"power_off_at_bmc_s", "seconds until it reaches the BMC", lessIsBetter},
 	{"last_restore_s", "seconds until the last console_restore", lessIsBetter},
 	{"consoles_lost", "consoles of the killed conductor", notJudged},
 	{"consoles_restored", "consoles restored", notJudged},
@@ -107,11 +108,6 @@ func countOrCell(s Spread) string {
 func (f comparedFigure) ahead(turns []*Row) string {
 	const margin = 1.1
 
-	ourTurn := us
-	if f.name == figLargest {
-		ourTurn = largeFerrite
-	}
-
 	var peer string
 	ours, theirs := math.NaN(), math.Inf(1)
 	for _, x := range turns {
@@ -122,12 +118,11 @@ func (f comparedFigure) ahead(turns []*Row) string {
 		}
 
 		product, _ := x.productAndPart()
-		isPeer := !strings.HasPrefix(product, us)
 		switch {
 		case !measured:
-		case product == ourTurn:
+		case product == us:
 			ours = cost
-		case isPeer && cost < theirs:
+		case cost < theirs:
 			peer, theirs = product, cost
 		}
 	}

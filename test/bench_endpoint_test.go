@@ -17,9 +17,9 @@ func TestTheBenchMeasuresARunningEndpoint(t *testing.T) {
 	s := newSite(t, "--sync-power-state-interval", "1s")
 	out := t.TempDir()
 
-	r := benchReport(t, fmt.Sprintf("ironic --endpoint %s --pids %d --out %s --only ipmi --bmcs 3 --large 4 --interval 1s", s.api, s.p.cmd.Process.Pid, out))
+	r := benchReport(t, fmt.Sprintf("ironic --endpoint %s --pids %d --out %s --only ipmi --bmcs 3 --interval 1s", s.api, s.p.cmd.Process.Pid, out))
 
-	require.Len(t, r.Results, 3)
+	require.Len(t, r.Results, 2)
 	for _, row := range r.Results {
 		require.Positive(t, row.Figures["notice_s"].Min, row.Name)
 		require.Positive(t, row.Figures["memory_mb"].Median, row.Name)

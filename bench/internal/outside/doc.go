@@ -5,17 +5,19 @@
 //
 // # Usage
 //
-//	service, err := outside.Ironic{Tuned: true}.Start(ctx, outside.Setup{Dir: dir, Conductors: 1, Interval: time.Minute})
+//	service, err := outside.Ironic{Tuned: true}.Start(ctx, outside.Setup{Dir: dir, Interval: time.Minute})
 //	defer service.Stop()
-//	turn := outside.Turn{Protocol: outside.IPMI, Machines: 300, Interval: time.Minute, Say: say}
-//	figures, err := turn.Sync(ctx, service)
+//	fleet, err := outside.Turn{Protocol: outside.IPMI, Machines: 300, Interval: time.Minute, Say: say}.Open(ctx, service)
+//	defer fleet.Close(ctx)
+//	times, err := fleet.Arrive(ctx)
+//	figures, err := fleet.Watch(ctx)
 //
-// Ferrite and Ironic start a service, and Running names one that somebody else has started. Turn.Sync and Turn.Takeover
+// Ferrite and Ironic start a service, and Running names one that somebody else has started. The methods of Fleet
 // do not know which product they measure.
 //
 // # Concurrency
 //
-// Run one turn at a time, so that the services do not compete for the CPU.
+// Several fleets may be watched at once. Run the other measurements one at a time, so that the services do not compete for the CPU.
 //
 // # Failure
 //

@@ -13,11 +13,22 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
+	"syscall"
+	"time"
 
 	"ferrite/client"
 	"ferrite/conductor/clusterkey"
 	"ferrite/internal/launch"
 )
+
+// FerriteRateInterval asks for more readings than a conductor can make.
+const FerriteRateInterval = 50 * time.Millisecond
+
+// NoRateLimits lifts the limits with which Ferrite protects real BMCs.
+const NoRateLimits = `
+ipmi: {rate: 0, subnet_rate: 0, handshake_rate: 0}
+redfish: {connect_rate: 0, subnet_connect_rate: 0}
+`
 
 // Ferrite is a binary of this product.
 type Ferrite struct{ Binary string }
@@ -31,7 +42,7 @@ func (f Ferrite) Start(ctx context.Context, setup Setup) (*Service, error) {
 
 		api := s.client()
 		s.restores = s.replayRestores
-		return s.await(ctx, startLimit, func() error { return formed(ctx, api, setup.Conductors) })
+		return s.await(ctx, startLimit, func() error { return formed(ctx, api, setup.conductors()) })
 	})
 }
 
@@ -49,17 +60,36 @@ func (f Ferrite) spawnConductors(s *Service, setup Setup) error {
 	if err := os.WriteFile(key, []byte(clusterkey.New()), 0o600); err != nil {
 		return err
 	}
-	conductors, err := launch.Cluster(key, slices.Repeat([]string{"127.0.0.1"}, setup.Conductors)...)
+	conductors, err := launch.Cluster(key, slices.Repeat([]string{"127.0.0.1"}, setup.conductors())...)
 	if err != nil {
 		return err
 	}
 	s.url = "http://" + conductors[0].API
 	s.victim = conductors[len(conductors)-1].Name
 
-	serve := []string{"serve", "--sync-power-state-interval", setup.Interval.String(), "--force-power-state-during-sync=false"}
-	if setup.Conductors > 1 {
-		serve = append(serve, "--notification-level", "info")
+	file := filepath.Join(setup.Dir, "ferrite.yaml")
+	configure := func(interval time.Duration) error {
+		return os.WriteFile(file, []byte(setup.ferriteSettings(interval)), 0o600)
 	}
+	if err := configure(setup.firstInterval()); err != nil {
+		return err
+	}
+	reload := func(interval time.Duration) error {
+		defer s.processes[conductors[0].Name].Signal(syscall.SIGHUP)
+		return configure(interval)
+	}
+	s.speedUp = func(_ context.Context, allRead func() error) error {
+		if err := reload(5 * time.Second); err != nil { // not at once, because a conductor that is short of CPU connects slowly
+			return err
+		}
+		if err := allRead(); err != nil {
+			return err
+		}
+		return reload(FerriteRateInterval)
+	}
+
+	// Ironic makes no health checks, and the first ones of a fleet would hide the cost of the power sync for minutes.
+	serve := []string{"serve", "--config", file, "--force-power-state-during-sync=false", "--health-check-interval=0"}
 	for _, c := range conductors {
 		c.Dir = filepath.Join(setup.Dir, c.Name)
 		if err := s.spawn(setup.Dir, c.Name, launch.Command(binary, slices.Concat(serve, c.Flags())...)); err != nil {
@@ -67,6 +97,11 @@ func (f Ferrite) spawnConductors(s *Service, setup Setup) error {
 		}
 	}
 	return nil
+}
+
+func (s Setup) ferriteSettings(interval time.Duration) string {
+	further := map[Purpose]string{ForRate: NoRateLimits, ForTakeover: "notification_level: info"}
+	return fmt.Sprintf("sync_power_state_interval: %s\n%s\n", interval, further[s.Purpose])
 }
 
 func formed(ctx context.Context, api *client.Client, conductors int) error {

@@ -35,42 +35,53 @@ var ErrNodesRemain = errors.New("delete the nodes named " + namePrefix + "* your
 type Turn struct {
 	Protocol Protocol
 	Machines int
+	Quick    bool          // the machines answer after QuickDelay and switch at once, instead of being Typical
 	Interval time.Duration // of the service's power sync
 	Say      func(format string, args ...any)
 }
 
-// fleet is the machines of a turn, and their nodes in the service.
-type fleet struct {
+// Fleet is the machines of a turn, and their nodes in the service.
+type Fleet struct {
 	Turn
 	*machines
 	service *Service
 	api     *client.Client // repeats a request while the node is locked or the service is busy
+	stop    func()         // ends the machines
 }
 
-// withFleet starts the machines, calls measure, and cleans up.
-func (t Turn) withFleet(ctx context.Context, s *Service, measure func(*fleet) error) error {
-	if err := s.checkEmpty(ctx); err != nil {
-		return err
+// patient is the option of Fleet.api.
+var patient = client.WithRetry(120, time.Second)
+
+// Open starts the machines for an empty service. The caller must close the fleet.
+func (t Turn) Open(ctx context.Context, s *Service) (*Fleet, error) {
+	if err := s.CheckEmpty(ctx); err != nil {
+		return nil, err
 	}
 
 	// The machines outlast an interruption, because a node cannot be deleted while it waits for its BMC.
 	lasting, stop := context.WithCancel(context.WithoutCancel(ctx))
-	defer stop()
-	m, err := startMachines(lasting, t.Protocol, t.Machines)
+	m, err := t.startMachines(lasting)
 	if err != nil {
-		return err
+		stop()
+		return nil, err
 	}
-
-	f := &fleet{Turn: t, machines: m, service: s, api: s.client(client.WithRetry(120, time.Second))}
-	defer f.api.Close()
-	err = measure(f)
-	if s.foreign {
-		return errors.Join(err, f.remove(lasting))
-	}
-	return err
+	return &Fleet{Turn: t, machines: m, service: s, api: s.client(patient), stop: stop}, nil
 }
 
-func (s *Service) checkEmpty(ctx context.Context) error {
+// Close stops the service, or deletes the nodes if somebody else has started it. Then it ends the machines.
+func (f *Fleet) Close(ctx context.Context) error {
+	defer f.stop()
+	defer f.api.Close()
+
+	if f.service.foreign {
+		return f.remove(context.WithoutCancel(ctx))
+	}
+	f.service.Stop()
+	return nil
+}
+
+// CheckEmpty refuses a service that has nodes.
+func (s *Service) CheckEmpty(ctx context.Context) error {
 	api := s.client()
 	defer api.Close()
 
@@ -87,7 +98,7 @@ func (s *Service) checkEmpty(ctx context.Context) error {
 type request func(ctx context.Context, n client.NewNode) error
 
 // step sends a request for each node, and then waits until done passes, unless that is nil. It returns the time for both.
-func (f *fleet) step(ctx context.Context, doing string, send request, done func() error) (time.Duration, error) {
+func (f *Fleet) step(ctx context.Context, doing string, send request, done func() error) (time.Duration, error) {
 	f.Say("%s %d nodes", doing, f.Machines)
 	ctx, cancel := context.WithTimeout(ctx, stepLimit)
 	defer cancel()
@@ -111,16 +122,24 @@ func (f *fleet) step(ctx context.Context, doing string, send request, done func(
 	return time.Since(start), nil
 }
 
-func (f *fleet) enroll(ctx context.Context) (time.Duration, error) {
+// enroll creates the nodes without a network service.
+func (f *Fleet) enroll(ctx context.Context) (time.Duration, error) {
+	for _, n := range f.nodes {
+		n.Fields["network_interface"] = "noop"
+	}
+	return f.create(ctx, f.api)
+}
+
+func (f *Fleet) create(ctx context.Context, api *client.Client) (time.Duration, error) {
 	create := func(ctx context.Context, n client.NewNode) error {
-		_, err := f.api.CreateNode(context.WithoutCancel(ctx), n) // an abandoned request could add its node after the cleanup
+		_, err := api.CreateNode(context.WithoutCancel(ctx), n) // an abandoned request could add its node after the cleanup
 		return err
 	}
 	return f.step(ctx, "enrolling", create, nil)
 }
 
 // provision takes all nodes through a passing state to the wanted one.
-func (f *fleet) provision(ctx context.Context, verb string, passing, wanted node.State) (time.Duration, error) {
+func (f *Fleet) provision(ctx context.Context, verb string, passing, wanted node.State) (time.Duration, error) {
 	send := func(ctx context.Context, n client.NewNode) error { return f.api.SetProvision(ctx, n.UUID, verb) }
 
 	// Polling for a single node takes little from the service's work.
@@ -139,20 +158,21 @@ func (f *fleet) provision(ctx context.Context, verb string, passing, wanted node
 	return took, f.confirm(ctx, string(wanted), func(n *client.Node) bool { return n.ProvisionState == wanted })
 }
 
-// switchOn returns the time until the last BMC has switched.
-func (f *fleet) switchOn(ctx context.Context) (time.Duration, error) {
+// switchOn returns the time until the last record shows it.
+func (f *Fleet) switchOn(ctx context.Context) (time.Duration, error) {
 	send := func(ctx context.Context, n client.NewNode) error { return f.api.SetPower(ctx, n.UUID, node.PowerOn, 0) }
+	start := time.Now()
 
-	took, err := f.step(ctx, "switching on", send, f.allOn)
-	if err != nil {
+	if _, err := f.step(ctx, "switching on", send, f.allOn); err != nil {
 		return 0, err
 	}
-	return took, f.confirm(ctx, "on", func(n *client.Node) bool { return n.PowerState == node.PowerOn })
+	err := f.confirm(ctx, "on", func(n *client.Node) bool { return n.PowerState == node.PowerOn })
+	return time.Since(start), err
 }
 
 // confirm waits until each record shows a step's outcome, and fails at the first that shows an error instead.
 // It ignores nodes that others have added meanwhile.
-func (f *fleet) confirm(ctx context.Context, outcome string, shows func(*client.Node) bool) error {
+func (f *Fleet) confirm(ctx context.Context, outcome string, shows func(*client.Node) bool) error {
 	ctx, cancel := context.WithTimeout(ctx, stepLimit)
 	defer cancel()
 
@@ -175,7 +195,7 @@ func (f *fleet) confirm(ctx context.Context, outcome string, shows func(*client.
 }
 
 // remove deletes the turn's nodes by the UUIDs that it has made up, and so never those of others.
-func (f *fleet) remove(ctx context.Context) error {
+func (f *Fleet) remove(ctx context.Context) error {
 	send := func(ctx context.Context, n client.NewNode) error {
 		if err := f.api.Delete(ctx, n.UUID); client.Status(err) != http.StatusNotFound {
 			return err

@@ -11,9 +11,11 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"runtime"
 	"strconv"
 	"strings"
 	"text/template"
+	"time"
 
 	"ferrite/client"
 	"ferrite/internal/launch"
@@ -28,8 +30,8 @@ const (
 // WorkerTuning lets the tuned Ironic work on more BMCs at once, and pause less between the commands to one.
 const WorkerTuning = `
 [conductor]
-sync_power_state_workers = 32
-periodic_max_workers = 32
+sync_power_state_workers = 64
+periodic_max_workers = 64
 workers_pool_size = 300
 [ipmi]
 min_command_interval = 1
@@ -44,6 +46,9 @@ sync_local_state_interval = 5
 [DEFAULT]
 hash_ring_reset_interval = 2
 `
+
+// mostConductors fit into the database's connections, and into the ports of ironic.conf.
+const mostConductors = 8
 
 //go:embed ironic.conf
 var ironicConf string
@@ -86,9 +91,11 @@ func finish(ctx context.Context, cmd *exec.Cmd) (string, error) {
 // ironicProcess fills in ironic.conf. All processes have the same port, each at its own address.
 type ironicProcess struct {
 	Setup
-	Host   string
-	Port   int
-	Tuning string
+	Conductors int
+	Number     int // of this conductor
+	Host       string
+	Port       int
+	Tuning     string
 }
 
 // Start runs the database, the conductors and the API, and waits until all of them serve.
@@ -98,7 +105,11 @@ func (i Ironic) Start(ctx context.Context, setup Setup) (*Service, error) {
 		return nil, err
 	}
 
-	p := ironicProcess{Setup: setup, Host: "127.0.0.1", Port: port}
+	p := ironicProcess{Setup: setup, Conductors: setup.conductors(), Host: "127.0.0.1", Port: port}
+	p.Interval = setup.firstInterval()
+	if setup.Purpose == ForRate {
+		p.Conductors = min(runtime.GOMAXPROCS(0), mostConductors) // a conductor's Python uses only one core
+	}
 	if i.Tuned {
 		if err := p.tune(); err != nil {
 			return nil, err
@@ -115,7 +126,7 @@ func (i Ironic) Start(ctx context.Context, setup Setup) (*Service, error) {
 
 func (p *ironicProcess) tune() error {
 	p.Tuning = WorkerTuning
-	if p.Conductors > 1 {
+	if p.IsCluster() {
 		p.Tuning += TakeoverTuning
 	}
 
@@ -159,10 +170,27 @@ func (p ironicProcess) startServices(ctx context.Context, s *Service) error {
 	}
 	s.url = fmt.Sprintf("http://%s:%d", p.Host, p.Port)
 	s.restores = s.loggedRestores
+	s.refetches = 2        // for the boot mode and the state of secure boot
 	s.victim = "127.0.0.2" // not the third, to which the hash ring gives nearly half of the nodes
+	s.speedUp = func(ctx context.Context, allRead func() error) error {
+		p.Interval = time.Second // the shortest
+		if err := p.startConductors(ctx, s); err != nil {
+			return err
+		}
+		return allRead()
+	}
+	return p.startConductors(ctx, s)
+}
 
+// startConductors replaces those that run, because Ironic reads its interval only at the start.
+func (p ironicProcess) startConductors(ctx context.Context, s *Service) error {
+	const serves = "Created RPC server"
+	earlier := s.countInLogs(serves)
 	for i := range p.Conductors {
-		p.Host = fmt.Sprint("127.0.0.", i+2)
+		p.Number, p.Host = i, fmt.Sprint("127.0.0.", i+2)
+		if s.processes[p.Host] != nil {
+			s.kill(p.Host)
+		}
 		if err := p.configure(); err != nil {
 			return err
 		}
@@ -174,7 +202,7 @@ func (p ironicProcess) startServices(ctx context.Context, s *Service) error {
 	api := s.client()
 	defer api.Close()
 	return s.await(ctx, startLimit, func() error {
-		if started := s.countInLogs("Created RPC server"); started < p.Conductors {
+		if started := s.countInLogs(serves) - earlier; started < p.Conductors {
 			return fmt.Errorf("%d of %d conductors have started", started, p.Conductors)
 		}
 		_, err := api.ListNodes(ctx, client.Query{})
@@ -187,7 +215,7 @@ func (p ironicProcess) configure() error {
 	if err := template.Must(template.New("ironic.conf").Parse(ironicConf)).Execute(&text, p); err != nil {
 		return err
 	}
-	if err := os.Mkdir(filepath.Join(p.Dir, p.Host), 0o700); err != nil {
+	if err := os.MkdirAll(filepath.Join(p.Dir, p.Host), 0o700); err != nil {
 		return err
 	}
 	return os.WriteFile(filepath.Join(p.Dir, p.Host+".conf"), text.Bytes(), 0o600)

@@ -27,12 +27,16 @@ const (
 	Redfish Protocol = "redfish"
 )
 
-// Delay is how long a BMC takes for an IPMI packet or a Redfish request.
-func (p Protocol) Delay() time.Duration {
-	if p == Redfish {
-		return 100 * time.Millisecond
+// QuickDelay is how long a quick BMC takes for an IPMI packet or a Redfish request.
+const QuickDelay = 10 * time.Millisecond
+
+// Typical has the medians of the profile "realistic". With its spread, each step would measure only the slowest machine.
+func Typical() sim.Profile {
+	p, _ := sim.ProfileNamed("realistic") // it exists
+	for _, s := range []*sim.Span{&p.IPMI, &p.Redfish, &p.PowerShows} {
+		s.Least, s.Most = s.Median, s.Median
 	}
-	return 10 * time.Millisecond
+	return p
 }
 
 const namePrefix = "ferrite-bench-"
@@ -45,11 +49,15 @@ type machines struct {
 }
 
 // startMachines simulates machines that are off, until ctx ends.
-func startMachines(ctx context.Context, protocol Protocol, count int) (*machines, error) {
+func (t Turn) startMachines(ctx context.Context) (*machines, error) {
 	cfg := sim.Defaults()
-	cfg.BMCs = count
+	cfg.BMCs = t.Machines
 	cfg.Listen = "0.0.0.0:0"
-	cfg.Latency = protocol.Delay()
+	if t.Quick {
+		cfg.Latency = QuickDelay
+	} else {
+		cfg.Profile = Typical()
+	}
 
 	fleet, err := sim.New(cfg)
 	if err != nil {
@@ -57,15 +65,15 @@ func startMachines(ctx context.Context, protocol Protocol, count int) (*machines
 	}
 	go func() { _ = fleet.Run(ctx) }() // a failure shows as silent BMCs
 
-	m := &machines{Fleet: fleet, gets: make([]atomic.Uint64, count)}
+	m := &machines{Fleet: fleet, gets: make([]atomic.Uint64, t.Machines)}
 	for i, n := range fleet.Nodes() {
 		m.nodes = append(m.nodes, client.NewNode{
-			UUID: uuid.NewString(), Name: fmt.Sprint(namePrefix, i), Driver: string(protocol), DriverInfo: n.DriverInfo,
-			Fields: map[string]any{"network_interface": "noop"},
+			UUID: uuid.NewString(), Name: fmt.Sprint(namePrefix, i), Driver: string(t.Protocol), DriverInfo: n.DriverInfo,
+			Fields: map[string]any{},
 		})
 	}
 
-	if protocol == Redfish {
+	if t.Protocol == Redfish {
 		return m, m.serveRedfish(ctx)
 	}
 	return m, nil

@@ -66,16 +66,3 @@ func (l queryLog) readings(interval time.Duration) (starts []time.Duration) {
 	slices.Sort(starts)
 	return starts
 }
-
-// fastestSweep is the shortest time that holds as many readings as there are BMCs. It is 0 if there were fewer.
-func fastestSweep(readings []time.Duration, bmcs int) time.Duration {
-	if len(readings) < bmcs {
-		return 0
-	}
-
-	var sweeps []time.Duration
-	for first, end := range readings[bmcs-1:] {
-		sweeps = append(sweeps, end-readings[first])
-	}
-	return slices.Min(sweeps)
-}

@@ -13,10 +13,7 @@ import (
 func TestQueriesInARowAreOneReading(t *testing.T) {
 	log := queryLog{{1, 2, 3, 61, 62, 63}, {10, 11, 65}}
 
-	readings := log.readings(60)
-	require.Equal(t, []time.Duration{1, 10, 61, 65}, readings)
-	require.EqualValues(t, 4, fastestSweep(readings, 2))
-	require.Zero(t, fastestSweep(readings, 5))
+	require.Equal(t, []time.Duration{1, 10, 61, 65}, log.readings(60))
 }
 
 func TestTheOldestStateIncludesBMCsThatAreNoLongerRead(t *testing.T) {

@@ -28,11 +28,38 @@ const (
 	restoreEvent = "baremetal.node.console_restore.end"
 )
 
-// Setup is what a product is started with. With several conductors, it is set up for a takeover.
+// Purpose is the measurement for which a product is set up.
+type Purpose int
+
+// The purposes. Each is named after its method of Fleet.
+const (
+	ForWatch    Purpose = iota // one conductor
+	ForRate                    // it can read without a pause, on all cores
+	ForTakeover                // three conductors, which send notifications
+)
+
+// Setup is what a product is started with.
 type Setup struct {
-	Dir        string // an empty folder for its data and logs
-	Conductors int
-	Interval   time.Duration // of the power sync
+	Dir      string // an empty folder for its data and logs
+	Purpose  Purpose
+	Interval time.Duration // of the power sync; ForRate has its own
+}
+
+// IsCluster reports whether the product must survive the loss of a conductor.
+func (s Setup) IsCluster() bool { return s.Purpose == ForTakeover }
+
+func (s Setup) firstInterval() time.Duration {
+	if s.Purpose == ForRate {
+		return time.Hour // a sweep without a pause would make enrolling take minutes
+	}
+	return s.Interval
+}
+
+func (s Setup) conductors() int {
+	if s.IsCluster() {
+		return 3
+	}
+	return 1
 }
 
 // Service is an endpoint of Ironic's API.
@@ -45,6 +72,11 @@ type Service struct {
 	processes map[string]*launch.Process         // by name; a conductor has the name that its nodes show
 	victim    string                             // the conductor to kill, which does not serve url
 	restores  func(context.Context) (int, error) // counts the notifications of restoreEvent
+
+	// speedUp ends the pauses of a power sync ForRate. It calls allRead, which waits until each node has been read.
+	speedUp func(ctx context.Context, allRead func() error) error
+
+	refetches int // how often it fetches a Redfish system again within one reading
 }
 
 // Running returns a service that somebody else has started. Without pids, its CPU and memory are not measured.
@@ -78,7 +110,8 @@ var direct = &http.Client{
 
 func (s *Service) client(options ...client.Option) *client.Client {
 	const version = "1.49" // the first in which a node shows its conductor
-	return client.New(s.url, append(options, client.WithVersion(version), client.WithHTTPClient(direct))...)
+	usual := []client.Option{client.WithVersion(version), client.WithHTTPClient(direct)}
+	return client.New(s.url, append(usual, options...)...)
 }
 
 // start returns the service that begin has started, or stops what it has left after an error.

@@ -6,6 +6,7 @@ package outside
 import (
 	"context"
 	"encoding/json"
+	"errors"
 	"fmt"
 	"net/http"
 	"net/http/httptest"
@@ -31,8 +32,12 @@ func syncAgainst(ctx context.Context, t *testing.T, handler http.HandlerFunc) er
 	service, err := Running(server.URL, nil)
 	require.NoError(t, err)
 
-	_, err = Turn{Protocol: IPMI, Machines: 20, Interval: time.Second, Say: t.Logf}.Sync(ctx, service)
-	return err
+	fleet, err := Turn{Protocol: IPMI, Machines: 20, Interval: time.Second, Say: t.Logf}.Open(ctx, service)
+	if err != nil {
+		return err
+	}
+	_, err = fleet.Arrive(ctx)
+	return errors.Join(err, fleet.Close(ctx))
 }
 
 func TestAnEndpointMustBeOnLoopback(t *testing.T) {
@@ -97,7 +102,7 @@ func TestATurnDoesNotWaitForANodeThatSomebodyAdds(t *testing.T) {
 		fmt.Fprint(w, `{"nodes": [{"name": "theirs", "last_error": "no answer"}]}`)
 	}))
 	defer server.Close()
-	f := fleet{api: client.New(server.URL)}
+	f := Fleet{api: client.New(server.URL)}
 	defer f.api.Close()
 
 	require.NoError(t, f.confirm(t.Context(), "on", func(*client.Node) bool { return false }))
@@ -123,7 +128,8 @@ func TestTheCPUOfAnEndedGrandchildCounts(t *testing.T) {
 	used, err := usageOf(s.pids)
 	require.NoError(t, err)
 	require.GreaterOrEqual(t, used.cpu, 30*time.Millisecond)
-	require.Positive(t, used.memory)
+	require.Positive(t, used.anonymous)
+	require.Less(t, used.anonymous, used.memory)
 
 	none, err := usageOf(nil)
 	require.NoError(t, err)

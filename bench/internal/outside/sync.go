@@ -18,55 +18,40 @@ import (
 // Changes is how many machines are switched off behind the service's back.
 const Changes = 20
 
-// SyncFigures describe the arrival of a fleet, and the three intervals after it.
+// Arrival has the times in which a service has taken on a fleet.
+type Arrival struct{ Enroll, Verify, SwitchOn time.Duration }
+
+// SyncFigures describe three intervals of the power sync. The third is the steady state.
 type SyncFigures struct {
-	Enroll, Verify, SwitchOn time.Duration
-
-	Early, Last Cost            // of the first two intervals, and of the third
-	Readings    int             // in the third interval
-	Oldest      time.Duration   // the longest time without a reading of some BMC
-	Sweep       time.Duration   // the fastest; 0 = none was completed
-	Noticed     []time.Duration // for each change
+	Cost     Cost            // of the third interval
+	Readings int             // in the third interval
+	Oldest   time.Duration   // the longest time without a reading of some BMC
+	Noticed  []time.Duration // for each change
 }
 
-// Cost is what a service has taken. It is zero if its processes are unknown.
-type Cost struct {
-	CPU    time.Duration
-	Memory uint64 // bytes, the median of the samples
-}
-
-// Sync enrolls, verifies and switches on a fleet, and then watches the power sync.
-func (t Turn) Sync(ctx context.Context, s *Service) (SyncFigures, error) {
-	var out SyncFigures
-	err := t.withFleet(ctx, s, func(f *fleet) (err error) {
-		out.Enroll, err = f.enroll(ctx)
-		if err != nil {
-			return err
-		}
-		out.Verify, err = f.provision(ctx, "manage", node.Verifying, node.Manageable)
-		if err != nil {
-			return err
-		}
-		out.SwitchOn, err = f.switchOn(ctx)
-		if err != nil {
-			return err
-		}
-		return f.watch(ctx, &out)
-	})
+// Arrive enrolls, verifies and switches on the fleet.
+func (f *Fleet) Arrive(ctx context.Context) (out Arrival, err error) {
+	out.Enroll, err = f.enroll(ctx)
+	if err != nil {
+		return out, err
+	}
+	out.Verify, err = f.provision(ctx, "manage", node.Verifying, node.Manageable)
+	if err != nil {
+		return out, err
+	}
+	out.SwitchOn, err = f.switchOn(ctx)
 	return out, err
 }
 
-func (f *fleet) watch(ctx context.Context, out *SyncFigures) error {
+// Watch observes the power sync of a fleet that has arrived.
+func (f *Fleet) Watch(ctx context.Context) (out SyncFigures, _ error) {
 	early, length := 2*f.Interval, 3*f.Interval
 	f.Say("watching the power sync for %s", length)
 	group, ctx := errgroup.WithContext(ctx)
 
 	group.Go(func() (err error) {
-		out.Early, err = f.cost(ctx, early)
-		if err != nil {
-			return err
-		}
-		out.Last, err = f.cost(ctx, f.Interval)
+		ctxtime.Sleep(ctx, early)
+		out.Cost, err = f.cost(ctx, f.Interval)
 		return err
 	})
 
@@ -85,37 +70,12 @@ func (f *fleet) watch(ctx context.Context, out *SyncFigures) error {
 	earlier, _ := slices.BinarySearch(readings, early)
 	out.Readings = len(readings) - earlier
 	out.Oldest = log.oldest(length)
-	out.Sweep = fastestSweep(readings, f.Machines)
-	return group.Wait()
-}
-
-// cost measures the service's processes for some time.
-func (f *fleet) cost(ctx context.Context, length time.Duration) (Cost, error) {
-	const pauses = 10
-
-	var cpu []time.Duration
-	var memory []uint64
-	next := time.Now()
-	for range pauses + 1 {
-		if !ctxtime.Sleep(ctx, time.Until(next)) {
-			return Cost{}, ctx.Err()
-		}
-		next = next.Add(length / pauses)
-
-		now, err := usageOf(f.service.pids)
-		if err != nil {
-			return Cost{}, err
-		}
-		cpu = append(cpu, now.cpu)
-		memory = append(memory, now.memory)
-	}
-
-	slices.Sort(memory)
-	return Cost{CPU: cpu[pauses] - cpu[0], Memory: memory[pauses/2]}, nil
+	err := group.Wait()
+	return out, err
 }
 
 // change switches a machine off, and returns the time until the service has corrected its record or the machine.
-func (f *fleet) change(ctx context.Context, i int) (time.Duration, error) {
+func (f *Fleet) change(ctx context.Context, i int) (time.Duration, error) {
 	ctx, cancel := context.WithTimeout(ctx, time.Minute+5*f.Interval)
 	defer cancel()
 

@@ -26,15 +26,22 @@ type ironicFlags struct {
 	pids []uint
 }
 
+func ironicParts() []string {
+	return []string{"ipmi", "ipmi-rate", "redfish", "redfish-rate", "takeover"}
+}
+
 func newIronic(env *cmdutil.Env) *cobra.Command {
 	f := ironicFlags{benchFlags: benchFlags{env: env}}
 	c := &cobra.Command{
 		Use: "ironic", Short: "Ferrite beside the real Ironic, with the same client and BMCs", Args: cmdutil.NoArgs,
-		Long: `Starts Debian's Ironic with its defaults, a tuned Ironic, and Ferrite, in turns. Each enrolls, verifies and switches on
-simulated machines, and its power sync is judged at their BMCs. Then each loses one of three conductors. It takes about
-40 minutes, and --out is written after each turn. "make bench-ironic" also installs the packages.
+		Long: `Starts Debian's Ironic with its defaults, a tuned Ironic, and Ferrite. It takes over half an hour, and --out is written
+after each turn. "make bench-ironic" also installs the packages. The parts are:
 
---endpoint measures a running service in place of Debian's Ironic, without the takeover. It must be on loopback, ask for
+  ipmi, redfish            each product enrolls, verifies and switches on realistic machines, and then reads them
+  ipmi-rate, redfish-rate  the tuned Ironic and Ferrite read as fast as they can, which is counted at the BMCs
+  takeover                 each product loses one of three conductors
+
+--endpoint measures a running service in place of Debian's Ironic, in the first two parts. It must be on loopback, ask for
 no login, and have no nodes. Set --interval to that of its power sync. The bench deletes the nodes that it has created.`,
 		Example: `  ferrite bench ironic --only ipmi
   ferrite bench ironic --endpoint http://127.0.0.1:6385 --pids 4211,4230 --interval 2m`,
@@ -49,10 +56,11 @@ no login, and have no nodes. Set --interval to that of its power sync. The bench
 
 	f.add(c)
 	c.Flags().IntVar(&f.cfg.BMCs, "bmcs", 300, "how many machines each product gets")
-	c.Flags().IntVar(&f.cfg.Large, "large", 10_000, "machines of a further turn of Ferrite, from which its largest fleet is computed")
+	c.Flags().IntVar(&f.cfg.Large, "large", 10_000, "how many machines Ferrite gets for ipmi-rate; redfish-rate has a quarter of them")
+	c.Flags().IntVar(&f.cfg.Rounds, "rounds", 3, "rounds of the rates and the takeover")
 	c.Flags().DurationVar(&f.cfg.Interval, "interval", time.Minute, "interval of the power sync, in whole seconds")
 	c.Flags().DurationVar(&f.cfg.Wait, "wait", 4*time.Minute, "how long to wait for the consoles of a killed conductor")
-	c.Flags().StringSliceVar(&f.cfg.Parts, "only", []string{"ipmi", "redfish", "takeover"}, "parts to run")
+	c.Flags().StringSliceVar(&f.cfg.Parts, "only", ironicParts(), "parts to run")
 	c.Flags().StringVar(&f.cfg.Endpoint, "endpoint", "", "URL of a running service to measure in place of Debian's Ironic")
 	c.Flags().UintSliceVar(&f.pids, "pids", nil, "processes of that service and its database, whose CPU and memory count with their children's")
 	c.Flags().StringVar(&f.disk, "dir", "", "folder for the services' data (default: the system's temporary folder)")
@@ -68,10 +76,10 @@ func (f *ironicFlags) complete(c *cobra.Command) error {
 	case f.cfg.Endpoint == "" && len(f.pids) > 0:
 		return cmdutil.Usagef("--pids names the processes of a running service: add --endpoint")
 	case len(f.cfg.Parts) == 0:
-		return cmdutil.Usagef("--only is empty: wanted ipmi, redfish or takeover")
+		return cmdutil.Usagef("--only is empty: wanted some of %s", strings.Join(ironicParts(), ", "))
 	}
 	for _, part := range f.cfg.Parts {
-		if err := cmdutil.OneOf("only", part, "ipmi", "redfish", "takeover"); err != nil {
+		if err := cmdutil.OneOf("only", part, ironicParts()...); err != nil {
 			return err
 		}
 	}
