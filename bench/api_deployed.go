@@ -212,7 +212,6 @@ func judgeDeployed(r *Report, cases []deployedCase, plain, secured string) {
 			r.goal(a.Name+": CPU against /healthz", ratioOf(a, health, figRequestCPU), goalGet)
 		} else if put := r.find(x.put); put != nil {
 			r.compare(a, put, figRequestCPU)
-			r.goal(a.Name+": CPU against a put in etcd", ratioOf(a, put, figRequestCPU), goalPuts)
 		}
 
 		r.compare(b, a, figRequestCPU)

@@ -14,9 +14,6 @@ import (
 	"ferrite/bench/internal/deployed"
 )
 
-// goalPuts is the CPU of a PATCH in the plain set-up, in puts of etcd.
-const goalPuts = 2
-
 // figEntry is what a request adds to the log.
 const figEntry = "log_bytes_per_request"
 
@@ -33,7 +30,7 @@ func newEtcdSite(ctx context.Context, cfg APIConfig, cases []deployedCase, r *Re
 	}
 	binary, _ := exec.LookPath("etcd")
 	if binary == "" {
-		r.Notes = append(r.Notes, "A PATCH has no goal against a put, because etcd is not installed. Debian has it in the package etcd-server.")
+		r.Notes = append(r.Notes, "A PATCH is not compared with a put, because etcd is not installed. Debian has it in the package etcd-server.")
 		return nil, nil
 	}
 

@@ -4,7 +4,9 @@
 package bench
 
 import (
+	"cmp"
 	"fmt"
+	"slices"
 	"strings"
 	"time"
 
@@ -153,6 +155,19 @@ func (c Capacity) text(bmcs int) string {
 	}
 	fmt.Fprintf(&b, "\nThe measured fleet of %s %s.\n", humanize.Comma(int64(bmcs)), kept)
 	return b.String()
+}
+
+// advice names a size for a cluster. A capacity alone would mislead, because it leaves out the loss of a conductor.
+func advice(capacities []Capacity) string {
+	least := slices.MinFunc(capacities, func(a, b Capacity) int { return cmp.Compare(a.Nodes, b.Nodes) })
+	size, reason := least.Nodes, "That is the first limit above."
+	if least.EnoughBMCs > 0 {
+		reason = "A larger run may allow more."
+	}
+	if cell := DefaultPlan().Cell; cell <= size {
+		size, reason = cell, "A larger one is slow to take over from a lost conductor, so split a larger fleet."
+	}
+	return fmt.Sprintf("Plan with up to %s for a cluster of such hosts.\n%s\n", Bound{Nodes: size}.size(), reason)
 }
 
 // size rounds down to three digits.

@@ -68,11 +68,17 @@ The measured fleet of 100 kept the interval.
 	r, err = Load(strings.TrimSuffix(page, ".md") + ".json")
 	require.NoError(t, err)
 	require.Contains(t, r.Markdown(), "0 rounds\n\n"+want)
-	require.Equal(t, "\n"+want, SyncConfig{}.Summary(r))
+	const plan = "\nPlan with up to 22,200 nodes for a cluster of such hosts.\nA larger run may allow more.\n"
+	require.Equal(t, "\n"+want+plan, SyncConfig{}.Summary(r))
 
 	c.PerSubnet = 140
 	require.NotContains(t, c.text(100), "holds this run up")
 	require.Contains(t, c.text(1000), "holds this run up")
+}
+
+func TestTheSizeToPlanWithIsAtMostACell(t *testing.T) {
+	require.Contains(t, advice([]Capacity{{Nodes: 210_000}}), "up to 50,000 nodes")
+	require.Contains(t, advice([]Capacity{{Nodes: 210_000}, {Nodes: 16_000}}), "up to 16,000 nodes")
 }
 
 func TestAPacedSweepStandsApartFromRoundsAtFullSpeed(t *testing.T) {

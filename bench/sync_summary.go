@@ -44,7 +44,7 @@ var yardsticks = []struct{ a, b, sentence string }{
 	{redfishWhole, plainName, "A reading takes %s times the CPU of the same exchange over plain TCP."},
 }
 
-// Summary says in a few sentences what a report of Sync means. It ends with the capacity.
+// Summary says in a few sentences what a report of Sync means. It ends with the capacity, and a size to plan with.
 func (c SyncConfig) Summary(r *Report) string {
 	var b strings.Builder
 	for _, x := range r.Results {
@@ -75,6 +75,9 @@ func (c SyncConfig) Summary(r *Report) string {
 
 	for _, x := range r.Capacities {
 		fmt.Fprint(&b, "\n", x.text(r.BMCs))
+	}
+	if len(r.Capacities) > 0 {
+		fmt.Fprint(&b, "\n", advice(r.Capacities))
 	}
 	onlyRounds := c.runs(partRounds) && !c.runs(partPaced)
 	if onlyRounds && len(c.Fleets) == 0 && !c.Mixed {

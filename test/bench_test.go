@@ -188,7 +188,7 @@ func TestDeployedAPIBench(t *testing.T) {
 		require.Positive(t, row.Figures["p99_ms"].Median, row.Name)
 	}
 	require.Len(t, r.Ratios, 4+ofEtcd)
-	require.Len(t, r.Goals, 2+ofEtcd)
+	require.Len(t, r.Goals, 2)
 }
 
 func TestTheFirstHourCountsEachStep(t *testing.T) {

@@ -89,7 +89,7 @@ func TestRedfishNodesOutliveAKilledConductor(t *testing.T) {
 
 func TestRedfishBenchHasAllContenders(t *testing.T) {
 	t.Parallel()
-	out, err := exec.CommandContext(t.Context(), binary, strings.Fields("bench sync --protocol redfish --bmcs 3 --rounds 1 --pacing on --paced-interval 500ms --paced-for 1s")...).CombinedOutput()
+	out, err := exec.CommandContext(t.Context(), binary, strings.Fields("bench sync --protocol redfish --bmcs 3 --rounds 1 --pacing on --paced-interval 500ms --paced-for 1s -o table")...).CombinedOutput()
 	for _, want := range []string{": the same exchange over plain TCP", "gofish, kept connections :", "sushy get_system :", "requests_per_reading"} {
 		if err != nil || !strings.Contains(string(out), want) {
 			t.Fatalf("wanted %q: %v\n%s", want, err, out)

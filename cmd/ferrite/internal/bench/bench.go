@@ -41,8 +41,9 @@ func newSync(env *cmdutil.Env) *cobra.Command {
 		Use: "sync", Short: "Power sync of a simulated fleet through a whole conductor", Args: cmdutil.NoArgs,
 		Long: `The part "paced" lets a conductor sweep a simulated fleet as in production: every --paced-interval, with the default rate limits
 and health checks. It warms up for two intervals, and all its CPU during --paced-for is divided by its readings. That is compared
-with a conductor that reads at full speed. From it follows the capacity, with which the output ends: how many nodes one conductor
-on this host can read at that interval, and which limit comes first. To check it, run that many --bmcs.
+with a conductor that reads at full speed. From it follows the capacity: how many nodes one conductor on this host can read at
+that interval, and which limit comes first. To check it, run that many --bmcs. The output is a summary that ends with a size to
+plan with. --out saves the tables, and -o table prints them, as do the flags that ask for a comparison.
 
 The part "rounds" reads the fleet at full speed (--pacing off): through a whole conductor and through the IPMI engine
 alone, with kept sessions and with a session for each reading. These take turns with a raw UDP echo (same crypto and
@@ -104,6 +105,7 @@ conductors with bare nodes take part too. The simulator, the echo server and eac
 		RunE: func(c *cobra.Command, _ []string) error {
 			announce(c, cfg)
 			f.summary = cfg.Summary
+			f.brief = !slices.ContainsFunc([]string{"output", "against", "beside", "dead", "fleets", "real"}, c.Flags().Changed)
 			return f.run(c, cfg.Bench(), cfg.BMCs, func(ctx context.Context, at place, p bench.Progress) (*bench.Report, error) {
 				cfg.Self, cfg.Dir, cfg.Progress = at.self, at.dir, p
 				return bench.Sync(ctx, cfg)

@@ -94,3 +94,24 @@ func TestOnlyATableEndsWithTheSummary(t *testing.T) {
 		require.Equal(t, want, strings.HasSuffix(string(shown), summary), "%s", shown)
 	}
 }
+
+func TestASummaryWithACapacityReplacesTheTables(t *testing.T) {
+	printed := func(brief bool, capacities ...bench.Capacity) string {
+		var out strings.Builder
+		c := &cobra.Command{}
+		c.SetContext(t.Context())
+		c.SetOut(&out)
+		f := benchFlags{env: &cmdutil.Env{}, output: "table", brief: brief, summary: func(*bench.Report) string { return "in short" }}
+		require.NoError(t, f.run(c, "sync", 10, func(context.Context, place, bench.Progress) (*bench.Report, error) {
+			r := measured(1)
+			r.Capacities = capacities
+			return r, nil
+		}))
+		return out.String()
+	}
+
+	capacity := bench.Capacity{Limits: []bench.Bound{{}}}
+	require.Equal(t, "in short", printed(true, capacity))
+	require.Contains(t, printed(false, capacity), "## sync")
+	require.Contains(t, printed(true), "## sync")
+}

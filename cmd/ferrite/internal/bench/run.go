@@ -38,6 +38,7 @@ type benchFlags struct {
 	part         string // the report of the turns that a long bench has finished; "" = none
 
 	summary func(*bench.Report) string // what follows the tables; nil = nothing
+	brief   bool                       // a summary with a capacity replaces the tables
 }
 
 func (f *benchFlags) add(c *cobra.Command) {
@@ -171,7 +172,9 @@ func (f *benchFlags) run(c *cobra.Command, what string, bmcs int, work func(ctx 
 	if f.output != "table" {
 		return errors.Join(ui.Print(c.OutOrStdout(), r, f.output), f.keep(c, c.ErrOrStderr(), r))
 	}
-	fmt.Fprint(c.OutOrStdout(), r.Markdown())
+	if !f.brief || len(r.Capacities) == 0 {
+		fmt.Fprint(c.OutOrStdout(), r.Markdown())
+	}
 	err = f.keep(c, c.OutOrStdout(), r)
 	if f.summary != nil {
 		fmt.Fprint(c.OutOrStdout(), f.summary(r))
