@@ -33,10 +33,10 @@ func (r *request) setPace(spec *inventory.JobSpec, in map[string]any) {
 	spec.DefaultPace = byWork && (versions == nil || versions.Has(clusterversion.JobPace))
 }
 
-// arrange puts the targets of a job with the default pace into their order, unless all of them start at once.
+// arrange puts the targets of a job with the default pace into their order, unless they are few.
 func (r *request) arrange(spec *inventory.JobSpec, targets []inventory.JobTarget) []inventory.JobTarget {
 	needsBMC := spec.Verb == inventory.JobPower || spec.Verb == inventory.JobProvision
-	if !spec.DefaultPace || !needsBMC || len(targets) <= spec.Concurrency {
+	if !spec.DefaultPace || !needsBMC || len(targets) <= pace.Usual {
 		return targets
 	}
 
@@ -48,9 +48,10 @@ func (r *request) arrange(spec *inventory.JobSpec, targets []inventory.JobTarget
 			continue
 		}
 		nodes = append(nodes, n)
-		if p.BySubnet {
+		if p.Wide {
 			host, _ := drivers.WhereIs(n)
-			targets[i].Subnet = cmp.Or(pace.SubnetOf(host), pace.SubnetOf(n.Resolved))
+			power := n.Interfaces["power"]
+			targets[i].Subnet = cmp.Or(pace.SubnetOf(power, host), pace.SubnetOf(power, n.Resolved))
 		}
 	}
 

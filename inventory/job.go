@@ -181,7 +181,7 @@ type JobTarget struct {
 
 	ChildrenInUse int `json:",omitempty"` // J7: how many other machines in use its request may stop
 
-	Subnet string `json:",omitempty"` // of its BMC, if the subnets of its job take turns
+	Subnet string `json:",omitempty"` // of its BMC, if the pace of its job depends on that
 
 	Changes []byte `json:",omitempty"` // J8: which parts of its baseline the job may change here, as a set of bits
 	First   bool   `json:",omitzero"`  // J8: it tries these changes for its model

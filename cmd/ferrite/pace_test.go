@@ -148,3 +148,26 @@ func TestAWaitOutlastsItsConductorAndEndsIfTheNodeHasMovedOn(t *testing.T) {
 	})
 	assert.Regexp(t, `(?s)^1\n.*the node has been changed since`, transcript("node provision provide n1 --wait --yes --api "+proxy))
 }
+
+func TestLongReadingsAreFewInEachSubnet(t *testing.T) {
+	_, address := conductorWithNodes(t, 0)
+	succeeds(t, "node enroll n[1-40] --bmc 127.9.[1-2].[1-20] --set bmc_user=admin --set bmc_password=password") // without --wait, no BMC is asked
+	var arrived atomic.Int32
+	release := make(chan struct{})
+	proxy := intercepting(t, address, func(w http.ResponseWriter, r *http.Request) bool {
+		if !strings.HasSuffix(r.URL.Path, "/sensors") {
+			return false
+		}
+		arrived.Add(1)
+		<-release
+		w.WriteHeader(http.StatusBadRequest)
+		return true
+	})
+
+	ended := make(chan string)
+	go func() { ended <- transcript("node sensors n[1-40] --api " + proxy) }()
+	testwait.Until(t, "16 readings in each subnet", func() bool { return arrived.Load() >= 32 })
+	assert.Never(t, func() bool { return arrived.Load() > 32 }, 200*time.Millisecond, 10*time.Millisecond)
+	close(release)
+	assert.Contains(t, <-ended, "40 of 40")
+}

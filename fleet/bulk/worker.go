@@ -98,7 +98,7 @@ func (w *worker) afterAcceptance(ctx context.Context) result {
 func (w *worker) await(ctx context.Context, waiter *waiter, deadline time.Time) {
 	w.run.observer.await(waiter, awaited{
 		deadline: deadline,
-		saw:      func(n *node.Node) { w.turn.Saw(n.ProvisionState, n.CleanStep) },
+		saw:      func(n *node.Node) { w.turn.Saw(n.ProvisionState, n.Maintenance, n.CleanStep) },
 		ended:    func(n *node.Node, done bool) { w.report(ctx, judge(w.run.resumed, w.run.body, w.target, n, done)) },
 	})
 }

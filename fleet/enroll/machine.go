@@ -230,3 +230,6 @@ func (m *Machine) readOwn(values map[string]any, reach node.Reach) (body, error)
 	fields.overlay(replacing)
 	return fields, err
 }
+
+// PowerInterface names the interface by which the machine is switched.
+func (m *Machine) PowerInterface() string { return m.power }

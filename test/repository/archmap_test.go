@@ -204,7 +204,7 @@ var house = map[string]place{
 	"internal/shared/fact":    {1, []string{"node", "persistence"}, "declares the stored settings for their users and for a restore; it knows none of their types"},
 	"internal/shared/pace":    {0, []string{"node"}, "one pace for commands and jobs; it sends nothing"},
 	"internal/shared/turns":   {0, []string{"node"}, "one order for the calls to a device, without a protocol"},
-	"internal/shared/plugin":  {2, []string{"internal/shared/hostnames", "internal/shared/lockout", "internal/shared/turns", "inventory/health", "bmc", "node"}, "a driver that runs a site's programs; it knows no other driver"},
+	"internal/shared/plugin":  {2, []string{"internal/shared/hostnames", "internal/shared/lockout", "internal/shared/pace", "internal/shared/turns", "inventory/health", "bmc", "node"}, "a driver that runs a site's programs; it knows no other driver"},
 
 	"conductor/drivers": {3, []string{"internal/shared/plugin", "bmc", "bmc/fake", "bmc/ipmi", "bmc/redfish", "deploy/direct", "openstack", "openstack/cinder", "openstack/glance", "openstack/neutron", "node"}, "the list of drivers; the conductor sees their descriptors only"},
 

@@ -14,7 +14,7 @@
 //	for send() == atLimit && turn.AwaitRoom(ctx) {
 //	}
 //	turn.Accepted()
-//	turn.Saw(state, cleanStep) // for each later version of the node
+//	turn.Saw(state, maintenance, cleanStep) // for each later version of the node
 //
 // # Concurrency
 //

@@ -12,11 +12,13 @@ import (
 
 // Windows, in nodes.
 const (
-	Usual     = 64
-	Booting   = 256  // the machines share the boot server
-	Reading   = 1000 // each request goes to another BMC, and switches nothing
-	PerSubnet = 8    // neighbours that start together share a breaker
-	Most      = 10_000
+	Usual   = 64
+	Booting = 256  // the machines share the boot server
+	Reading = 1000 // each request goes to another BMC, and switches nothing
+	Most    = 10_000
+
+	startsPerSubnet = 8  // neighbours that start together share a breaker
+	readsPerSubnet  = 16 // long readings share the subnet's rate, and must end within the time of a request
 )
 
 // Release says when a node gives its place to the next one.
@@ -31,9 +33,19 @@ const (
 
 // Pace is how a request goes through many nodes.
 type Pace struct {
-	Window   int
-	Release  Release
-	BySubnet bool // subnets take turns, and Arrange widens the window
+	Window  int
+	Release Release
+
+	// Wide says that more BMCs than usual can be at work at once. A queue then needs to know each node's Machine.
+	Wide bool
+
+	// With PerSubnet, subnets take turns, and each may have so many under way beyond Window. Arrange widens the window up to Widest.
+	PerSubnet, Widest int
+}
+
+// LongReadings is the default pace of reading sensors, event logs or firmware versions.
+func LongReadings() Pace {
+	return Pace{Window: readsPerSubnet, Wide: true, PerSubnet: readsPerSubnet, Widest: Reading}
 }
 
 // For returns the default pace of a request whose end is awaited. Verb and target are those of a job.
@@ -51,9 +63,9 @@ func For(verb, target string) Pace {
 func forPower(target node.PowerState) Pace {
 	switch target {
 	case node.PowerOn:
-		return Pace{Window: Usual, BySubnet: true}
+		return Pace{Window: Usual, Wide: true, PerSubnet: startsPerSubnet, Widest: Most}
 	case node.PowerOff, node.SoftPowerOff: // a cooling failure leaves no time
-		return Pace{Window: Usual, Release: AtAcceptance}
+		return Pace{Window: Usual, Release: AtAcceptance, Wide: true}
 	default:
 		return Pace{Window: Usual}
 	}
@@ -62,7 +74,7 @@ func forPower(target node.PowerState) Pace {
 func forProvision(verb string) Pace {
 	switch node.VerbEvent(verb) {
 	case "manage":
-		return Pace{Window: Reading}
+		return Pace{Window: Reading, Wide: true}
 	case "provide", "clean", "inspect", "deploy":
 		return Pace{Window: Booting, Release: AtErasure}
 	default: // it may hit machines in use, so a mistake must have time to show
@@ -74,6 +86,12 @@ func forProvision(verb string) Pace {
 // usual is the window without them.
 func Chosen(fanout, waveSize, usual int) Pace {
 	return Pace{Window: cmp.Or(fanout, min(max(usual, waveSize), Most))}
+}
+
+// NeedsPerson reports whether a node's operation has no deadline, because it is on hold or stands still for a maintenance.
+func NeedsPerson(state node.State, maintenance bool) bool {
+	standsStill := state.Row().Wait && maintenance && state != node.InspectWait
+	return state.Row().Hold || standsStill
 }
 
 // erases reports whether a machine is erasing its disks, which may take hours and uses nothing that machines share.

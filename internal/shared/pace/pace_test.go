@@ -11,6 +11,8 @@ import (
 	"time"
 
 	"github.com/stretchr/testify/assert"
+
+	"ferrite/node"
 )
 
 func TestSubnetsTakeTurnsAndSilentMachinesGoLast(t *testing.T) {
@@ -31,8 +33,11 @@ func TestTheWindowOfAPowerOnGrowsWithTheSubnets(t *testing.T) {
 		hosts = append(hosts, fmt.Sprintf("10.0.%d.%d", i/250, i%250+1))
 	}
 	hosts = append(hosts, "bmc1.example", "bmc2.example", "2001:db8::1", "2001:db8::2:1", "::ffff:10.0.0.251")
-	_, window := Arrange(For("power", "power on"), hosts, func(host string) Machine { return Machine{Subnet: SubnetOf(host)} })
-	assert.Equal(t, (20+2)*PerSubnet, window)
+	_, window := Arrange(For("power", "power on"), hosts, func(host string) Machine { return Machine{Subnet: SubnetOf("ipmitool", host)} })
+	assert.Equal(t, (20+2)*startsPerSubnet, window)
+
+	_, window = Arrange(LongReadings(), hosts, func(host string) Machine { return Machine{Subnet: host} })
+	assert.Equal(t, Reading, window)
 }
 
 func TestAFullSubnetHoldsUpNoOther(t *testing.T) {
@@ -57,7 +62,7 @@ func TestAFullSubnetHoldsUpNoOther(t *testing.T) {
 		for _, turn := range crowd[:Usual] {
 			turn.End()
 		}
-		assert.Equal(t, PerSubnet, begun(), "the others fill the usual window")
+		assert.Equal(t, startsPerSubnet, begun(), "the others fill the usual window")
 
 		crowd[99].End() // it has never begun
 		for _, turn := range others {
@@ -72,10 +77,24 @@ func TestAFullLimitIsAwaitedOnlyWhileOthersAreUnderWay(t *testing.T) {
 		q, began := NewQueue(Pace{}), time.Now()
 		slow, refused := q.Turn("", nil), q.Turn("", nil)
 		slow.Accepted()
-		time.AfterFunc(time.Hour, slow.End)
+		time.AfterFunc(time.Hour, func() { slow.Saw(node.CleanWait, true, nil) }) // it needs a person
 		for refused.AwaitRoom(t.Context()) {
 			assert.Less(t, time.Since(began), 2*time.Hour)
 		}
 		assert.InDelta(t, time.Hour+Patience, time.Since(began), float64(roomPause))
 	})
+}
+
+func TestNoMoreNodesOfDriverProgramsThanUsualAreUnderWay(t *testing.T) {
+	for _, p := range []Pace{For("power", "power off"), For("power", "power on"), For("provision", "manage")} {
+		q := NewQueue(p)
+		for range 100 {
+			q.Turn(SubnetOf(Programs, "10.0.0.1"), nil)
+		}
+		assert.Len(t, q.waiting, 100-Usual)
+		assert.True(t, q.Turn("10.0.0.0/24", nil).Begin(t.Context()))
+
+		ordered, _ := Arrange(p, []string{Programs, "a"}, func(subnet string) Machine { return Machine{Subnet: subnet} })
+		assert.Equal(t, []string{"a", Programs}, ordered)
+	}
 }

@@ -29,8 +29,8 @@ type Queue struct {
 	begun    int        // turns that count in inSubnet
 	inSubnet map[string]int
 	waiting  []*Turn   // for their subnets, the oldest first
-	underWay int       // accepted, and not ended
-	movedAt  time.Time // when the last of those ended
+	underWay int       // turns that are moving
+	movedAt  time.Time // when the last of those stopped
 }
 
 // NewQueue returns an empty queue.
@@ -46,13 +46,14 @@ type Turn struct {
 	free   func()        // nil = it has been called
 	begun  chan struct{} // closed once it counts in its subnet; nil = it does not wait for that
 
-	isFirst, accepted bool
+	isFirst bool
+	moving  bool // it is accepted, and will end without a person
 }
 
 // Turn returns the turn of a node that has got a place. free is called once, if the node gives its place up before its end.
 func (q *Queue) Turn(subnet string, free func()) *Turn {
 	t := &Turn{queue: q, subnet: subnet, since: time.Now(), free: free}
-	if q.pace.BySubnet {
+	if q.pace.PerSubnet > 0 || q.pace.Wide && subnet == Programs {
 		t.begun = make(chan struct{})
 		q.mu.Lock()
 		defer q.mu.Unlock()
@@ -65,7 +66,11 @@ func (q *Queue) Turn(subnet string, free func()) *Turn {
 
 // admit lets a turn begin if its subnet or the whole queue has few under way. mu is held.
 func (q *Queue) admit(t *Turn) bool {
-	if q.inSubnet[t.subnet] >= PerSubnet && q.begun >= Usual {
+	isFull := q.inSubnet[t.subnet] >= q.pace.PerSubnet && q.begun >= q.pace.Window
+	if t.subnet == Programs {
+		isFull = q.inSubnet[Programs] >= Usual
+	}
+	if isFull {
 		return false
 	}
 	q.inSubnet[t.subnet]++
@@ -109,21 +114,16 @@ func (q *Queue) stalled() bool {
 
 // Accepted records that the node's operation has begun.
 func (t *Turn) Accepted() {
-	q := t.queue
-	if !t.accepted {
-		t.accepted = true
-		q.mu.Lock()
-		q.underWay++
-		q.mu.Unlock()
-	}
+	t.setMoving(true)
 	t.leaveLine()
-	if q.pace.Release == AtAcceptance {
+	if t.queue.pace.Release == AtAcceptance {
 		t.freePlace()
 	}
 }
 
 // Saw takes a version of the node from during its operation.
-func (t *Turn) Saw(state node.State, cleanStep map[string]any) {
+func (t *Turn) Saw(state node.State, maintenance bool, cleanStep map[string]any) {
+	t.setMoving(!NeedsPerson(state, maintenance))
 	if t.queue.pace.Release == AtErasure && erases(state, cleanStep) {
 		t.freePlace()
 	}
@@ -131,18 +131,15 @@ func (t *Turn) Saw(state node.State, cleanStep map[string]any) {
 
 // End must be called once for each turn.
 func (t *Turn) End() {
+	t.setMoving(false)
 	t.leaveLine()
-	q := t.queue
-	q.mu.Lock()
-	defer q.mu.Unlock()
-	if t.accepted {
-		q.underWay--
-		q.movedAt = time.Now()
-	}
 	if t.begun == nil {
 		return
 	}
 
+	q := t.queue
+	q.mu.Lock()
+	defer q.mu.Unlock()
 	if i := slices.Index(q.waiting, t); i >= 0 {
 		q.waiting = slices.Delete(q.waiting, i, i+1)
 		return
@@ -150,6 +147,23 @@ func (t *Turn) End() {
 	q.inSubnet[t.subnet]--
 	q.begun--
 	q.waiting = slices.DeleteFunc(q.waiting, q.admit)
+}
+
+func (t *Turn) setMoving(moving bool) {
+	if t.moving == moving {
+		return
+	}
+	t.moving = moving
+
+	q := t.queue
+	q.mu.Lock()
+	defer q.mu.Unlock()
+	if moving {
+		q.underWay++
+	} else {
+		q.underWay--
+		q.movedAt = time.Now()
+	}
 }
 
 func (t *Turn) leaveLine() {

@@ -11,11 +11,12 @@ import (
 	"time"
 
 	"ferrite/bmc"
+	"ferrite/internal/shared/pace"
 	"ferrite/node"
 )
 
 // Interface is the power and management interface of all programs.
-const Interface = "plugin"
+const Interface = pace.Programs
 
 const (
 	keyAddress  = "plugin_address"

@@ -22,12 +22,11 @@ import (
 	"ferrite/cmd/ferrite/internal/ui"
 	"ferrite/internal/hostrange"
 	"ferrite/internal/prose"
-	"ferrite/internal/shared/pace"
 	rules "ferrite/inventory/baseline"
 )
 
 func newDiff(a *cmdutil.API) *cobra.Command {
-	m := &batch.Runner{API: a, Window: pace.Reading}
+	m := &batch.Runner{API: a, ReadsBMCs: true}
 	var refresh, exitCode bool
 	c := &cobra.Command{
 		Use: "diff [BASELINE]", Short: "Show how nodes differ from their baselines",

@@ -16,7 +16,6 @@ import (
 	"ferrite/client"
 	"ferrite/internal/ctxtime"
 	"ferrite/internal/shared/pace"
-	"ferrite/node"
 )
 
 const (
@@ -32,13 +31,13 @@ var (
 
 // needsPerson says why a node's operation has no deadline; nil = it ends by itself.
 func needsPerson(n *client.Node) error {
-	switch row := n.ProvisionState.Row(); {
-	case row.Hold:
-		return errOnHold
-	case row.Wait && n.Maintenance && n.ProvisionState != node.InspectWait:
-		return errMaintenance
-	default:
+	switch {
+	case !pace.NeedsPerson(n.ProvisionState, n.Maintenance):
 		return nil
+	case n.ProvisionState.Row().Hold:
+		return errOnHold
+	default:
+		return errMaintenance
 	}
 }
 
@@ -77,7 +76,7 @@ func (all *flights) saw(name string, n *client.Node) {
 	if f == nil || f.stop == nil {
 		return
 	}
-	f.turn.Saw(n.ProvisionState, n.CleanStep)
+	f.turn.Saw(n.ProvisionState, n.Maintenance, n.CleanStep)
 
 	var stuck error
 	hasTarget := n.TargetProvisionState != "" || n.TargetPowerState != ""

@@ -5,16 +5,12 @@ package batch
 
 import (
 	"context"
-	"net/url"
-	"sync"
 
 	"golang.org/x/time/rate"
 
 	"ferrite/client"
 	"ferrite/internal/errcode"
 	"ferrite/internal/shared/pace"
-	"ferrite/internal/workers"
-	"ferrite/node"
 )
 
 // request sends one node its request, and returns the label of the outcome.
@@ -22,40 +18,17 @@ type request = func(ctx context.Context, name string) (string, error)
 
 // directly sends the request of each node from this process.
 func (m *Runner) directly(ctx context.Context, names []string, results *outcomes, meter *Meter, do request) {
-	p := m.pace(m.Window)
-	var machines map[string]pace.Machine
-	if p.BySubnet && len(names) > p.Window {
-		machines = readMachines(ctx, m.job.api)
-		names, p.Window = pace.Arrange(p, names, func(name string) pace.Machine { return machines[name] })
-	}
 	m.awaitsRoom = m.Wait && meter.counts.total > 1
 	m.flights.polls = rate.NewLimiter(pollsPerSecond, pollsPerSecond)
 
-	queue, places := pace.NewQueue(p), make(chan struct{}, p.Window)
-	var pool workers.Pool
-	defer pool.Close()
-	var running sync.WaitGroup
-	defer running.Wait()
-	for i, name := range names {
-		select {
-		case places <- struct{}{}:
-		case <-ctx.Done():
+	stops := func(rest []string) bool {
+		reason := m.stopReason(ctx, results)
+		if reason != "" {
+			results.skip(reason, rest...)
 		}
-		if reason := m.stopReason(ctx, results); reason != "" {
-			results.skip(reason, names[i:]...)
-			return
-		}
-
-		free := sync.OnceFunc(func() { <-places })
-		turn := queue.Turn(machines[name].Subnet, free)
-		running.Add(1)
-		pool.Schedule(func() {
-			defer running.Done()
-			defer free()
-			defer turn.End()
-			m.inTurn(ctx, name, turn, results, meter, do)
-		})
+		return reason != ""
 	}
+	m.each(ctx, m.pace(m.Window), names, stops, func(name string, turn *pace.Turn) { m.inTurn(ctx, name, turn, results, meter, do) })
 }
 
 // inTurn sends a node's request, repeats it while a limit on concurrent work refuses it, and records the outcome.
@@ -96,34 +69,4 @@ func (m *Runner) inTurn(ctx context.Context, name string, turn *pace.Turn, resul
 // waitsForRoom reports whether an error is a refusal that the end of another node will lift.
 func (o *outage) waitsForRoom(err error) bool {
 	return o.awaitsRoom && err != nil && client.CodeOf(err) == errcode.ConcurrencyLimit
-}
-
-// readMachines returns what the order of the nodes depends on, by name and by UUID. If it cannot be read, they keep their order.
-func readMachines(ctx context.Context, api *client.Client) map[string]pace.Machine {
-	fleet, err := api.Fleet(ctx, client.FleetQuery{Fields: []string{"name", "bmc", "fault"}})
-	if err != nil {
-		return nil
-	}
-	machines := map[string]pace.Machine{}
-	for i, uuid := range fleet.UUIDs {
-		text := func(field string) string {
-			if column := fleet.Columns[field]; i < len(column) {
-				return node.Text(column[i])
-			}
-			return ""
-		}
-		machine := pace.Machine{Subnet: subnetOf(text("bmc")), Silent: text("fault") == node.FaultPower}
-		machines[uuid], machines[text("name")] = machine, machine
-	}
-	return machines
-}
-
-// subnetOf takes the address of a BMC, which may be a URL or have a port.
-func subnetOf(address string) string {
-	for _, form := range []string{address, "//" + address} {
-		if u, err := url.Parse(form); err == nil && pace.SubnetOf(u.Hostname()) != "" {
-			return pace.SubnetOf(u.Hostname())
-		}
-	}
-	return pace.SubnetOf(address)
 }

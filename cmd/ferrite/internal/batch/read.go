@@ -4,7 +4,6 @@
 package batch
 
 import (
-	"cmp"
 	"context"
 	"encoding/json"
 	"fmt"
@@ -14,11 +13,11 @@ import (
 	"time"
 
 	"github.com/spf13/cobra"
-	"golang.org/x/sync/errgroup"
 
 	"ferrite/cmd/ferrite/internal/cmdutil"
 	"ferrite/cmd/ferrite/internal/ui"
 	"ferrite/internal/hostrange"
+	"ferrite/internal/shared/pace"
 )
 
 // recordsAtOnce is the window for what the conductor answers by itself, which more requests would not speed up.
@@ -91,23 +90,28 @@ func (m *Runner) gather(c *cobra.Command, what string, names []string, read func
 	meter := m.newMeter(c, what, len(names))
 	all, missing := make([][]Row, len(names)), make([][]string, len(names))
 	results, errs := newOutcomes(), make([]error, len(names))
-	var readers errgroup.Group
-	readers.SetLimit(cmp.Or(m.fanout, m.Window, recordsAtOnce))
+	indexOf := make(map[string]int, len(names))
 	for i, name := range names {
-		readers.Go(func() error {
-			meter.begin()
-			_, errs[i] = m.one(c.Context(), name, func(ctx context.Context, name string) (_ string, err error) {
-				all[i], missing[i], err = read(ctx, name)
-				return "", err
-			})
-			if errs[i] != nil {
-				results.add(name, "", errs[i])
-			}
-			meter.end(errs[i])
-			return nil
-		})
+		indexOf[name] = i
 	}
-	_ = readers.Wait() // each node keeps its own error
+	p := pace.Chosen(m.fanout, 0, recordsAtOnce)
+	if m.ReadsBMCs && m.fanout == 0 {
+		p = pace.LongReadings()
+	}
+	never := func([]string) bool { return false } // after an interrupt, each node fails at once
+	m.each(c.Context(), p, names, never, func(name string, turn *pace.Turn) {
+		i := indexOf[name]
+		turn.Begin(c.Context())
+		meter.begin()
+		_, errs[i] = m.one(c.Context(), name, func(ctx context.Context, name string) (_ string, err error) {
+			all[i], missing[i], err = read(ctx, name)
+			return "", err
+		})
+		if errs[i] != nil {
+			results.add(name, "", errs[i])
+		}
+		meter.end(errs[i])
+	})
 	meter.Finish()
 	if len(names) > 1 || errs[0] == nil {
 		if err := show(all); err != nil {

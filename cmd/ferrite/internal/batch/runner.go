@@ -36,6 +36,8 @@ type Runner struct {
 	Labels map[string]string            // the table's words for outcomes whose own name would mislead
 	Ends   map[string]node.State        // the awaited state of each node, if it is not the same for all
 
+	ReadsBMCs bool // Read asks BMCs, and not only the conductor
+
 	Provision string // the provision verb that the nodes get, so that failed ones are told their next command; "" = none
 	Installer bool   // the verb boots an installer
 

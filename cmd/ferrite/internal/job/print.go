@@ -95,7 +95,7 @@ func printJob(out io.Writer, j *client.Job, nodes []*client.JobNode, form string
 }
 
 func jobPace(j *client.Job) string {
-	pace := fmt.Sprintf("up to %s at once", prose.Count(j.Concurrency, "node"))
+	pace := fmt.Sprintf("a window of %s", prose.Count(j.Concurrency, "node"))
 	if j.WaveSize > 0 {
 		pace = fmt.Sprintf("wave %d of %d, %s each, %gs apart", j.Wave, j.Waves, prose.Count(j.WaveSize, "node"), j.Interval)
 	}

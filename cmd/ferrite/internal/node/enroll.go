@@ -137,13 +137,24 @@ func (e *enrollment) enroll(c *cobra.Command, a *cmdutil.API, args []string) err
 	for i, m := range machines {
 		names[i], byName[m.Name] = m.Name, m
 	}
-	if onlyVerifies := e.Wait && e.ironic.url == ""; onlyVerifies {
+	onlyVerifies := e.Wait && e.ironic.url == ""
+	if onlyVerifies && ofPrograms(machines) <= pace.Usual {
 		e.Window = pace.Reading
 	}
 	e.Hint = func(failed []string) string { return enrollHint(failed, byName) }
 	return e.Run(c, "enroll", names, func(ctx context.Context, name string) (string, error) {
 		return e.bring(ctx, api, byName[name])
 	})
+}
+
+// ofPrograms counts the machines that driver programs serve.
+func ofPrograms(machines []*enroll.Machine) (count int) {
+	for _, m := range machines {
+		if m.PowerInterface() == pace.Programs {
+			count++
+		}
+	}
+	return count
 }
 
 // checkNew refuses the machines whose driver or interfaces are not enabled, and says what becomes of their serial numbers.

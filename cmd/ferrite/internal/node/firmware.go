@@ -18,13 +18,12 @@ import (
 	"ferrite/cmd/ferrite/internal/consent"
 	"ferrite/cmd/ferrite/internal/ui"
 	"ferrite/internal/prose"
-	"ferrite/internal/shared/pace"
 	"ferrite/inventory/hardware"
 	"ferrite/node"
 )
 
 func newFirmware(a *cmdutil.API) *cobra.Command {
-	m := &batch.Runner{API: a, Window: pace.Reading}
+	m := &batch.Runner{API: a, ReadsBMCs: true}
 	var refresh, all bool
 	c := &cobra.Command{
 		Use: "firmware [TARGETS...]", Short: "Show firmware versions by model, and update them", Args: cobra.ArbitraryArgs,

@@ -19,12 +19,11 @@ import (
 	"ferrite/cmd/ferrite/internal/ui"
 	"ferrite/internal/hostrange"
 	"ferrite/internal/prose"
-	"ferrite/internal/shared/pace"
 	"ferrite/node"
 )
 
 func newSensors(a *cmdutil.API) *cobra.Command {
-	m := &batch.Runner{API: a, Window: pace.Reading}
+	m := &batch.Runner{API: a, ReadsBMCs: true}
 	var kind string
 	var alarms bool
 	c := &cobra.Command{
@@ -105,7 +104,7 @@ func orEmpty(s *string) string {
 }
 
 func newEvents(a *cmdutil.API) *cobra.Command {
-	m := &batch.Runner{API: a}
+	m := &batch.Runner{API: a, ReadsBMCs: true}
 	limit, erase := 0, false
 	c := &cobra.Command{
 		Use: "events TARGETS...", Aliases: []string{"sel"}, Short: "Show or empty the event logs (SEL) of nodes",
@@ -133,7 +132,6 @@ func newEvents(a *cmdutil.API) *cobra.Command {
 					return "events cleared", cmdutil.Explain(api.ClearEvents(ctx, name), a)
 				})
 			}
-			m.Window = pace.Reading
 			return m.Read(c, "events", names, []string{"ID", "Time", "Sensor", "Event", "Data"}, func(ctx context.Context, name string) ([]batch.Row, []string, error) {
 				all, err := api.ToldEvents(ctx, name, limit)
 				var out []batch.Row
