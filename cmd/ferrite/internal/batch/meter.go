@@ -151,7 +151,7 @@ func (m *Meter) tell(stop <-chan struct{}, everyMinute bool) {
 		case everyMinute && time.Since(lineAt) >= lineInterval:
 			lineAt = lineAt.Add(lineInterval)
 			line := c.String()
-			if hasSample && left > 0 {
+			if hasSample && left >= longWork { // the slowest machines come last, so a short rest would be a false promise
 				line += ", " + roughly(left) + " left"
 			}
 			fmt.Fprintf(m.notes, "%s  %s: %s\n", time.Now().Format("15:04:05"), ui.Plain(m.what), line)
