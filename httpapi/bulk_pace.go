@@ -93,7 +93,9 @@ func waveWarnings(spec inventory.JobSpec, nodes, inUse int) []string {
 	rebuilds := spec.Verb == inventory.JobProvision && spec.Target == node.VerbRebuild
 	restarts := reboots || rebuilds || spec.UpdatesFirmware()
 	hasWaves := spec.WaveSize > 0 && nodes > spec.WaveSize
-	if !restarts || !hasWaves || inUse < 2 || spec.Interval > 0 {
+	wavesOverlap := hasWaves && spec.Interval == 0
+	restartsSeveralInUse := restarts && inUse >= 2
+	if !wavesOverlap || !restartsSeveralInUse {
 		return nil
 	}
 	return []string{"A wave ends when its machines have power, before their systems have booted, so several waves can be down together. " +

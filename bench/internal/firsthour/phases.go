@@ -92,7 +92,8 @@ func RunPhases(ctx context.Context, cfg Config) (outcomes []Outcome, _ error) {
 			return nil, fmt.Errorf("%s: %w", p.name, err)
 		}
 		cfg.Say(fmt.Sprintf("%s took %.0f s; %d nodes have reached the goal, and %d have failed", p.name, o.Seconds, o.Reached, o.Failed))
-		if outcomes = append(outcomes, o); o.Stopped {
+		outcomes = append(outcomes, o)
+		if o.Stopped {
 			break
 		}
 	}
@@ -162,7 +163,8 @@ func (s *site) measure(ctx context.Context, api *client.Client, p phase) (Outcom
 	// A command can give up on nodes that the conductor still works on.
 	for {
 		var busy bool
-		if o.Reached, busy, err = s.count(ctx, api, p); err != nil || !busy {
+		o.Reached, busy, err = s.count(ctx, api, p)
+		if err != nil || !busy {
 			return o, err
 		}
 		if !ctxtime.Sleep(limited, 5*time.Second) {

@@ -49,7 +49,8 @@ func (m *Runner) inTurn(ctx context.Context, name string, turn *pace.Turn, resul
 			}
 			meter.sayFull(err)
 			hasRoom := turn.AwaitRoom(limited)
-			if unasked = m.stopReason(ctx, results); unasked != "" || !hasRoom {
+			unasked = m.stopReason(ctx, results)
+			if unasked != "" || !hasRoom {
 				return end, err
 			}
 		}

@@ -36,7 +36,8 @@ func (p *profileFlags) check(c *cobra.Command, own ...string) (err error) {
 		}
 		return nil
 	}
-	if p.cfg.Profile, err = sim.ProfileNamed(p.name); err != nil {
+	p.cfg.Profile, err = sim.ProfileNamed(p.name)
+	if err != nil {
 		return cmdutil.Usage(err)
 	}
 	if !(p.cfg.Hurry >= 1 && p.cfg.Hurry <= 1e6) {
