@@ -16,7 +16,7 @@ type Doubt struct {
 	Evidence []DoubtEvidence `json:"evidence"`
 	LiftedAt *time.Time      `json:"lifted_at"` // of the doubt that was lifted last; nil = none was
 	LiftedBy string          `json:"lifted_by"`
-	Held     DoubtNodes      `json:"held"`    // their work goes on when the doubt is lifted
+	Held     DoubtNodes      `json:"held"`    // their work waits until the doubt is lifted
 	Suspect  DoubtNodes      `json:"suspect"` // their machines may be in use, and they stay in maintenance
 	Raw      json.RawMessage `json:"-"`       // the raw response
 }

@@ -29,7 +29,7 @@ type DoubtStatus struct {
 	Evidence []DoubtEvidence `json:"evidence"`
 	LiftedAt *time.Time      `json:"lifted_at,omitempty"` // of the doubt that was lifted last
 	LiftedBy string          `json:"lifted_by,omitempty"`
-	Held     DoubtNodes      `json:"held"`    // their work goes on when the doubt is lifted
+	Held     DoubtNodes      `json:"held"`    // their work waits until the doubt is lifted
 	Suspect  DoubtNodes      `json:"suspect"` // their machines may be in use, and they stay in maintenance
 }
 

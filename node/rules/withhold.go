@@ -17,7 +17,7 @@ import (
 const (
 	doubtCause  = "the data folder may be older than the machines"
 	doubtAdvice = `"ferrite doubt show" gives the evidence, and "ferrite doubt lift" ends the doubt`
-	heldText    = "This work is held, because " + doubtCause + ". " + doubtAdvice + ". The work then goes on if the machine is not in use."
+	heldText    = "This work is held, because " + doubtCause + ". " + doubtAdvice + ". The work then goes on if its agent answers, and if the machine is not in use."
 )
 
 // withholds reports whether the decision asks for an effect that doubt holds. Every commit asks, so a new operation needs no code here.

@@ -35,7 +35,7 @@ machines may be in use against their records.`,
 	})
 	lift := command(a, (*client.Client).LiftDoubt, printLifted, &cobra.Command{
 		Use: "lift", Short: "End the doubt, and let the held work go on",
-		Long: `End the doubt. Held work goes on where the machine shows that it is not in use. Nodes whose machines may be in use stay in
+		Long: `End the doubt. Held work goes on only if the agent that it had answers. Nodes whose machines may be in use stay in
 maintenance, and API tokens stay held until "ferrite token confirm". The command lists both.
 
 A machine that was deployed after the folder was copied, and is off now, looks free. If the folder really is older, put the
@@ -91,7 +91,7 @@ func printDoubt(w io.Writer, d status) {
 
 func printLifted(w io.Writer, d status) {
 	if d.wasOpen {
-		fmt.Fprintln(w, "The doubt is lifted. Held work goes on, and machines can be erased and deployed again.")
+		fmt.Fprintln(w, "The doubt is lifted. Machines can be erased and deployed again, and held work goes on if its agent still answers.")
 	} else {
 		fmt.Fprintln(w, "There is no doubt about the data folder, so there is nothing to lift.")
 	}
