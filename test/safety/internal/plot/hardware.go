@@ -144,6 +144,10 @@ func (u *user) correctRecord() {
 	if site.Astray(u.Node) {
 		u.readdress(u.Machine)
 	}
+	if site.Astray(u.Node) && u.Guarded() != "" { // the guard has refused the address
+		u.cancelStagedImage()
+		u.readdress(u.Machine)
+	}
 	if site.Astray(u.Node) || u.OtherMachine() == nil {
 		return
 	}
