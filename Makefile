@@ -60,7 +60,7 @@ race: deps ## the packages with concurrency or with slow tests, under the race d
 		$$(echo "$$packages" | grep -v -x $(addprefix -e ,$(APART) ferrite/test))
 
 .PHONY: test-processes
-test-processes: deps build ## real conductors with real clients, except for the one test that "make test" has
+test-processes: deps build ## real conductors with real clients, except for the smoke test, which "make test" has
 	FERRITE_BIN=$(CURDIR)/$(BIN) SOAK_FOR=2m $(GO) test -vet=off -timeout 45m -skip '^TestSmoke$$' ./test
 
 test-all: test ## the Go tests of .ci/run, one after the other

@@ -6,7 +6,7 @@
 //
 // # Usage
 //
-//	go test -short ./test   # TestSmoke alone, which needs only Go
+//	go test -short ./test   # TestSmoke and the checks of the source, which need only Go
 //	go test ./test
 //	make chaos
 //

@@ -37,12 +37,15 @@ var binary string
 // builds is the folder of what is built here.
 var builds string
 
+// shortTests are those of go test -short: one with real conductors, and the checks of the source for what is stored.
+const shortTests = "^Test(Smoke|StoredThingsOfTheSourceAreListed|StoredSettingsComeFromTheTable|StoredInternalKeysDeclareTheirLife)$"
+
 func TestMain(m *testing.M) {
 	if err := flag.Set("test.parallel", "5"); err != nil { // they mostly wait
 		panic(err)
 	}
 	if flag.Parse(); testing.Short() && flag.Lookup("test.run").Value.String() == "" { // the others need outside programs, or minutes
-		if err := flag.Set("test.run", "^TestSmoke$"); err != nil {
+		if err := flag.Set("test.run", shortTests); err != nil {
 			panic(err)
 		}
 	}

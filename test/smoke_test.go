@@ -19,7 +19,7 @@ import (
 	"ferrite/internal/testwait"
 )
 
-// TestSmoke is the test of this package that go test -short runs, so it needs no program but Go. Three conductors enroll, switch and
+// TestSmoke is among the tests that go test -short runs, so it needs no program but Go. Three conductors enroll, switch and
 // deploy simulated machines. One of them is killed, and the others restore its console (N4) and go on with all machines.
 func TestSmoke(t *testing.T) {
 	t.Parallel()

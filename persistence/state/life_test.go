@@ -6,8 +6,10 @@ package state_test
 import (
 	"bytes"
 	"encoding/json"
+	"maps"
 	"os"
 	"reflect"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -38,6 +40,23 @@ var (
 	newKeys = [][]byte{storetest.OtherKey}
 	recent  = time.Now().UTC().Truncate(time.Second) // old records expire
 )
+
+// kindFates says what a restore does with each kind of record (L5). A setting's own row says it for that setting.
+var kindFates = map[fact.Fate][]persistence.Kind{
+	fact.Kept: {
+		persistence.KindPort, persistence.KindPortgroup, persistence.KindChassis, persistence.KindConnector, persistence.KindTarget,
+		persistence.KindTemplate, persistence.KindRunbook, persistence.KindRule, persistence.KindSetting,
+		persistence.KindBIOS, persistence.KindInventory, persistence.KindFirmware, persistence.KindHistory, persistence.KindTimeline,
+		persistence.KindJobRequest, persistence.KindJobTargets, persistence.KindJobItem,
+	},
+	fact.Rewritten: {persistence.KindNode, persistence.KindTombstone, persistence.KindCursor, persistence.KindAllocation, persistence.KindJob},
+	fact.Dropped:   {persistence.KindConductor, persistence.KindReceipt},
+}
+
+func TestEveryKindHasAFate(t *testing.T) { // L5
+	assert.ElementsMatch(t, persistence.Kinds(), slices.Concat(slices.Collect(maps.Values(kindFates))...),
+		"each kind of record needs a place in kindFates: decide what a restore must do with it")
+}
 
 // records has the values of a store.
 type records map[persistence.Key]any
@@ -169,8 +188,6 @@ func (want records) restored(t *testing.T, s persistence.Store, rev node.Rev) re
 			if row, _ := fact.Find(key.ID); row.Restore == fact.Dropped || row.Restore == fact.Revoked {
 				value = nil
 			}
-		case persistence.KindConductor, persistence.KindReceipt:
-			value = nil
 		case persistence.KindCursor:
 			value = state.EncodeCursor(rev, 0)
 		case persistence.KindTombstone:
@@ -183,6 +200,9 @@ func (want records) restored(t *testing.T, s persistence.Store, rev node.Rev) re
 			require.NoError(t, err)
 			d.Node.Owner.Epoch += 1000
 			value = d.Node
+		}
+		if slices.Contains(kindFates[fact.Dropped], key.Kind) {
+			value = nil
 		}
 		after[key] = value
 	}

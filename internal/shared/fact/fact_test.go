@@ -42,6 +42,12 @@ func TestUpdateAsksAgainAfterAConflict(t *testing.T) {
 	require.Zero(t, testing.AllocsPerRun(10, func() { one.Get() }))
 }
 
+func TestASingleSettingHasNoNames(t *testing.T) { // L5
+	require.Panics(t, func() { fact.Images.KeyOf("-approvals") })
+	require.Equal(t, "health/n1", fact.Health.KeyOf("n1").ID)
+	require.Equal(t, "c1", fact.Conductors.KeyOf("c1").ID)
+}
+
 func TestAValueThatCannotBeDecodedIsReported(t *testing.T) {
 	var logged strings.Builder
 	defer log.SetOutput(log.Writer())

@@ -91,8 +91,12 @@ func Find(id string) (_ Row, declared bool) {
 // Key returns the key of a single record.
 func (r Row) Key() persistence.Key { return r.KeyOf("") }
 
-// KeyOf returns the key of one of many records.
+// KeyOf returns the key of one of many records. A single setting has no names: each would be a setting without a fate.
 func (r Row) KeyOf(name string) persistence.Key {
+	isSingle := r.kind == persistence.KindSetting && !strings.HasSuffix(r.id, "/")
+	if isSingle && name != "" {
+		panic("fact: " + r.id + name + " is not declared: give it a row in table.go")
+	}
 	return persistence.Key{Kind: r.kind, ID: r.id + name}
 }
 
