@@ -134,6 +134,7 @@ type nodeActor struct {
 	cleanUp *cleanUpClock // nil = none is open
 
 	idleTimer *time.Timer // nil = no idleCheck is on its way
+	beatTimer *time.Timer // until the agent is asked; nil = no heartbeat is needed
 
 	gone       bool // its seat is removed, and it is about to stop; forwards late messages
 	guest      bool // here only to release the node by force
@@ -167,7 +168,7 @@ func (a *nodeActor) Receive(c actor.Context) {
 		a.committed(c, m)
 		a.work(c)
 	case *call, *outcome, *changed, *expired, *readDone, *proved, *again, *review, *retold, *taskWatched,
-		*lineDue, *restoreTurn, *cleanUpDue:
+		*lineDue, *restoreTurn, *cleanUpDue, *heartbeatOverdue, *agentAnswered:
 		if o, ok := m.(*outcome); ok && o.sample && a.commit != nil {
 			a.f.settled(o) // the sweep will read again; the reading may be older than the commit (P3)
 			return
@@ -193,6 +194,7 @@ func (a *nodeActor) work(c actor.Context) {
 	a.tendLine()
 	a.restoreAfterClaim(c)
 	a.watchTask()
+	a.timeHeartbeats()
 	a.tendCleanUp()
 	a.now = nil
 	a.leave()
@@ -223,6 +225,10 @@ func (a *nodeActor) handle(c actor.Context, m any) {
 		a.reviewed(c)
 	case *taskWatched:
 		a.watching = false
+	case *heartbeatOverdue:
+		a.askAgent()
+	case *agentAnswered:
+		a.takeAnswer(c, m)
 	case *restoreTurn:
 		a.takeTurn(c, m)
 	case *cleanUpDue:
@@ -405,6 +411,7 @@ func (a *nodeActor) step(meta node.Meta, m node.Msg) (node.Decision, error) {
 	d, err := rules.Step(env, a.n, whole)
 	if _, beats := m.(node.Heartbeat); beats && err == nil {
 		a.heard = env.Now
+		a.askAgentIn(overdueAfter())
 	}
 	var e *node.Error
 	if errors.As(err, &e) && e.Node == "" {

@@ -22,7 +22,7 @@ import (
 	"ferrite/internal/diskimage"
 )
 
-// yard is a site where machines boot agents: BMCs, agents, an image, and one address in front of all conductors, which agents need to
+// yard is a site where machines boot agents: BMCs, agents, an image, and one address in front of all conductors, which a boot needs to
 // outlive a conductor.
 type yard struct {
 	*ensemble
@@ -36,22 +36,32 @@ type yard struct {
 // newYard starts three conductors and so many machines.
 func newYard(t *testing.T, bin string, env func(*site) []string, machines int, simFlags ...string) *yard {
 	t.Helper()
+	y := preparedYard(t, bin, env)
+	front := httptest.NewServer(http.HandlerFunc(y.passOn))
+	t.Cleanup(front.Close)
+	for _, s := range y.all {
+		s.args = append(s.args, "--boot-url", front.URL, "--agent-api-url", front.URL)
+	}
+	y.startAll()
+	y.farm = newFarm(t, machines, append([]string{"--agents", "--boot-url", front.URL, "--agent-speed", "50", "--agent-step", "200ms"}, simFlags...)...)
+	return y
+}
+
+// preparedYard has the image and the conductors' settings, but neither machines nor a common address. Its conductors do not run yet.
+func preparedYard(t *testing.T, bin string, env func(*site) []string) *yard {
+	t.Helper()
 	y := &yard{ensemble: prepared(t, 3, "--sync-power-state-interval", "5s")}
 	disk := diskimage.Sample([]byte(strings.Repeat("a system ", 5000)))
 	images := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) { _, _ = w.Write(disk) }))
 	t.Cleanup(images.Close)
 	sum := sha256.Sum256(disk)
 	y.image, y.sum = images.URL+"/disk.raw", hex.EncodeToString(sum[:])
-	front := httptest.NewServer(http.HandlerFunc(y.passOn))
-	t.Cleanup(front.Close)
 	for _, s := range y.all {
 		boot := fmt.Sprintf("127.0.0.1:%d", freePort(t, "tcp"))
 		y.boots = append(y.boots, "http://"+boot)
-		s.args = append(s.args, "--boot-listen", boot, "--boot-url", front.URL, "--agent-api-url", front.URL, "--deploy-kernel", y.image, "--deploy-ramdisk", y.image)
+		s.args = append(s.args, "--boot-listen", boot, "--deploy-kernel", y.image, "--deploy-ramdisk", y.image)
 		s.bin, s.env = bin, env(s)
 	}
-	y.startAll()
-	y.farm = newFarm(t, machines, append([]string{"--agents", "--boot-url", front.URL, "--agent-speed", "50", "--agent-step", "200ms"}, simFlags...)...)
 	return y
 }
 

@@ -43,6 +43,8 @@ type realSite struct {
 	fleet   *sim.Fleet
 	folder  string
 	client  *site // for the real CLI, at the common address
+
+	unbalanced bool // the API's address leads to the first conductor, even if that is dead
 }
 
 // emulators limits the machines to one a core. With less, an agent misses the deadlines that a conductor sets for real machines.
@@ -95,6 +97,9 @@ func (r *realSite) open() {
 		boot := fmt.Sprintf("127.0.0.1:%d", freePort(r.t, "tcp"))
 		s.args = append(s.args, "--boot-listen", boot)
 		apis, boots = append(apis, s.api), append(boots, "http://"+boot)
+	}
+	if r.unbalanced {
+		apis = slices.Repeat(apis[:1], len(apis))
 	}
 	r.serve(guestAPI, r.balancer(apis))
 	r.serve(guestBoot, r.balancer(boots))

@@ -171,3 +171,25 @@ func TestRealAgentWithStepsOfTheSite(t *testing.T) {
 	require.Contains(t, r.reaches("active")["last_error"], "aborted after step deploy.flash")
 	r.prints(instanceRuns)
 }
+
+// TestRealAgentOutlivesItsOnlyAddress kills the conductor that gets the agent's heartbeats. The others must ask the agent, at its real pace.
+func TestRealAgentOutlivesItsOnlyAddress(t *testing.T) {
+	t.Parallel()
+	if inAgentNet(t) {
+		return
+	}
+	r := preparedRealSite(t, true, "--automated-clean=false")
+	r.unbalanced = true
+	r.open()
+	r.enrollByIPMI()
+	r.client.cli("node", "provide", "m", "--wait")
+
+	r.image("disk.qcow2")
+	r.client.cli("node", "deploy", "m", "--config-drive", `{"user_data": "#cloud-config"}`)
+	r.prints("Attempting to download image")
+	r.all[0].p.kill()
+	r.prints("error sending heartbeat")
+	r.reaches("active")
+	r.prints(instanceRuns)
+	require.Equal(t, 2, r.machine.booted(), "one boot of the ramdisk, and one of the instance")
+}

@@ -18,4 +18,6 @@
 //	taken          the agent has accepted a step, which is not recorded yet
 //	after-reply    the effect is over, its outcome not yet proposed
 //	after-result   the outcome is committed, no caller answered yet
+//
+// FAILPOINTS_SPEED tells a conductor that the agents' heartbeats come so many times faster, as with the simulator's --agent-speed.
 package failpoint

@@ -5,5 +5,10 @@
 
 package failpoint
 
+import "time"
+
 // Reach does nothing in a normal build.
 func Reach(string, string) {}
+
+// Hurry returns a pause unchanged in a normal build.
+func Hurry(pause time.Duration) time.Duration { return pause }

@@ -52,6 +52,12 @@ func Reach(place, uuid string) {
 	}
 }
 
+// Hurry divides a pause by FAILPOINTS_SPEED, if that is set.
+func Hurry(pause time.Duration) time.Duration {
+	speed, _ := strconv.Atoi(os.Getenv("FAILPOINTS_SPEED")) // an invalid number counts as 0
+	return pause / time.Duration(max(speed, 1))
+}
+
 // own is the line about a node at a place, "" = none.
 func own(file, place, uuid string) string {
 	text, _ := os.ReadFile(file) // without the file nothing blocks
