@@ -32,6 +32,8 @@ func TestClusterDeploysOutliveTheAgentsOnlyAddress(t *testing.T) {
 			y.startAll()
 			y.farm = newFarm(t, 50, "--agents", "--boot-url", y.boots[0], "--agent-speed", speed, "--agent-step", step.String())
 			victim, survivor := y.all[0], y.all[1]
+			report, _ := command(t, append([]string{"doctor", "--no-probe", "--api", survivor.api}, survivor.args...)...)
+			assert.Regexp(t, `(?m)^warn +boot: boot_url +it names no host`, report)
 
 			nodes := y.availableOnEveryConductor()
 			for _, id := range nodes {

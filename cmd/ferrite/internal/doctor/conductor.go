@@ -69,6 +69,7 @@ func (e *examination) conductor() {
 	_, _ = e.api.json(e.ctx, "/v1/x/cluster", &s) // readings reports a missing login
 	e.troubles(s.Members)
 	e.quorum(s)
+	e.sharedBootURL(s.Members)
 	if s.Version != nil {
 		e.add(areaConductor.OK("cluster version", "%s", cmdutil.DescribeVersion(s.Version)))
 	}
