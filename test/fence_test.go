@@ -122,7 +122,7 @@ func TestAFenceAgentGetsOnlyASystemThatItSelectsBy(t *testing.T) {
 		{"redfish", "systems_uri=/S/{system}", "", "needs plugin_system"},
 		{"redfish", "systems_uri=/S/{system}", "Sled0", "systems_uri=/S/Sled0"},
 		{"netio", "plug=1", "2", "for all nodes"},
-		{"netio", "power_wait=0", "2,3", "plug=2,3"},
+		{"netio", "power_wait=0", "2,3", `plug=2\n`},
 		{"powerman", "power_wait=0", "n7", "plug=n7"},
 		{"vmware", "power_wait=0", "vm7", "plug=vm7"},
 		{"ipmilan", "port_as_ip=1", "bmc7", "plug=bmc7"},
@@ -131,6 +131,36 @@ func TestAFenceAgentGetsOnlyASystemThatItSelectsBy(t *testing.T) {
 		echoes := wrapper(t, onMetadata("/usr/sbin/fence_"+c.agent+" -o metadata")+`echo "$options"; exit 1`)
 		assert.Contains(t, askAdapter(t, map[string]any{"system": c.system}, echoes, c.option), c.want)
 	}
+}
+
+func TestAListOfWhichOneOutletFails(t *testing.T) { // S24
+	t.Parallel()
+	for _, c := range []struct{ name, state, atOutlet2, wantRuns, wantAnswer string }{
+		{"a power-off stops", "off", "exit 1", "1 2", "outlet 2"},
+		{"a power-on goes on", "on", "exit 1", "1 2 3 2", "outlet 2"},
+		{"a busy outlet is tried again", "on", `mkdir "$seen.busy" && exit 1`, "1 2 3 2", `{"id": 1}`},
+		{"the outlets share the deadline", "on", "sleep 100", "1 2", "deadline"},
+	} {
+		t.Run(c.name, func(t *testing.T) {
+			t.Parallel()
+			seen := filepath.Join(t.TempDir(), "outlets")
+			script := "seen=" + seen + `; plug=$(echo "$options" | sed -n s/^plug=//p); echo $plug >>$seen; ` +
+				"if [ $plug = 2 ]; then " + c.atOutlet2 + "; fi; exit 0"
+			adapter := exec.Command(fenceAdapter, plugAgent(t, script))
+			adapter.Stdin = strings.NewReader(fenceCall(t, 10*time.Second, map[string]any{"system": "1,2,3", "state": c.state}))
+			answer, err := adapter.Output()
+			require.NoError(t, err)
+			assert.Contains(t, string(answer), c.wantAnswer)
+			assert.Equal(t, strings.Fields(c.wantRuns), strings.Fields(awaitText(t, seen)))
+		})
+	}
+}
+
+func TestAListWaitsOnlyAfterItsLastOutlet(t *testing.T) {
+	t.Parallel()
+	seen := filepath.Join(t.TempDir(), "options")
+	askAdapter(t, map[string]any{"system": "1,2"}, plugAgent(t, `echo "$options" | grep power_wait | tail -1 >>`+seen), "power_wait=4")
+	assert.Equal(t, "power_wait=0\npower_wait=4\n", awaitText(t, seen))
 }
 
 // A PDU with one session greets and hangs up while an admin is logged in. A pause would leave a rebooted machine off.
