@@ -370,6 +370,8 @@ type Error struct {
 
 	Refused *node.Refusal  // how the BMC has refused this login; nil = it has not, as far as is known
 	Cause   health.Contact // set where only the driver can tell it; read it with ContactOf
+
+	MaybeLogin bool // the driver cannot tell this failure from a refused login
 }
 
 // ContactOf returns how a reading has ended. A failure of which nothing more is known counts as silence.

@@ -57,6 +57,7 @@ func (c *Conductor) watchHealth(context.Context) error {
 	w.Board, w.Interval, w.Pulses, w.Logger = c.board, max(c.cfg.Health.Interval, time.Second), c.fleet.Sweep().Pulses, c.log
 	w.Visits, w.Place = &c.visits, c.placeOf
 	w.Intruders = c.sharedBMCs.Intruders
+	w.MissingPort = c.sharedBMCs.MissingPort
 	w.ListsConsoles = func() bool { return versions{c}.Has(clusterversion.ConsoleProblems) }
 	w.Examiner = func(n *node.Node) bmc.Examiner {
 		if d := c.drivers[n.Interfaces["power"]]; d != nil {

@@ -13,6 +13,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"regexp"
 	"slices"
 	"strings"
 	"syscall"
@@ -181,11 +182,65 @@ func TestAnOutletIsKnownUnderAnySpelling(t *testing.T) { // S15, B1
 	enrollOutlet(s, f)
 
 	out, err := exec.Command(binary, "node", "enroll", "m1", "--driver", "pdu", "--bmc", host,
-		"--set", "plugin_system=7,00", "--api", s.api).CombinedOutput()
+		"--set", "plugin_system=00", "--api", s.api).CombinedOutput()
 	require.Error(t, err)
 	assert.Contains(t, string(out), "shares an outlet with node m0")
 
 	info := map[string]any{"plugin_address": host, "plugin_port": port, "plugin_system": "00"}
 	s.expect(http.StatusCreated, "POST", "/v1/nodes", map[string]any{"name": "m1", "driver": "pdu", "driver_info": info})
 	assert.Contains(t, fmt.Sprint(s.expect(http.StatusOK, "GET", "/v1/nodes/m1/validate", nil)), "is also that of node")
+}
+
+// outletSite returns a site whose program is a fence agent that runs a command, and a function that enrolls a node there.
+func outletSite(t *testing.T, command string) (_ *site, enroll func(name, port, system string)) {
+	dir := driversDir(t, "exec "+fenceAdapter+" "+plugAgent(t, command))
+	s := newSite(t, "--drivers-dir", dir, "--enabled-hardware-types", "pdu", "--sync-power-state-interval", "1s",
+		"--health-check-interval", "5s")
+	return s, func(name, port, system string) {
+		info := map[string]any{"plugin_address": "127.0.0.1", "plugin_system": system}
+		if port != "" {
+			info["plugin_port"] = port
+		}
+		s.expect(http.StatusCreated, "POST", "/v1/nodes", map[string]any{"name": name, "driver": "pdu", "driver_info": info})
+		s.nodeCommand("provision", "manage", name, "--wait")
+	}
+}
+
+func awaitProblems(s *site, pattern string) {
+	testwait.Until(s.t, pattern, func() bool {
+		list, _ := command(s.t, "node", "problems", "--api", s.api)
+		return regexp.MustCompile(pattern).MatchString(list)
+	})
+}
+
+func TestOnlyAMissingPortMakesTwoOutletsOne(t *testing.T) { // S15
+	t.Parallel()
+	s, enroll := outletSite(t, "echo Status: ON")
+	banks := map[string]string{"bank1": "1,3", "bank2": "1,4", "bank3": "2,3"}
+	for name, system := range banks {
+		enroll(name, "161", system)
+	}
+	enroll("m1", "161", "5")
+	enroll("m2", "", "5")
+
+	awaitProblems(s, `shares its outlet with another node +2 +m\[1-2\] `)
+	must(t, "Give both their ports", "node", "problems", "m2", "--api", s.api)
+	assert.Regexp(t, `^BMC 127.0.0.1 is also .* give both their ports`, s.node("m2")["last_error"])
+	for name := range banks {
+		assert.Nil(t, s.node(name)["last_error"], name)
+	}
+
+	s.nodeCommand("set", "m2", "driver_info.plugin_port=162")
+	awaitProblems(s, "0 warning")
+}
+
+func TestAFailingFenceAgentMayHaveAWrongPassword(t *testing.T) {
+	t.Parallel()
+	changed := filepath.Join(t.TempDir(), "changed")
+	s, enroll := outletSite(t, "[ -e "+changed+" ] && exit 1; echo Status: ON")
+	enroll("m1", "", "1")
+	enroll("m2", "", "2")
+
+	require.NoError(t, os.WriteFile(changed, nil, 0o600))
+	awaitProblems(s, `does not answer, or the password is wrong +2 `)
 }

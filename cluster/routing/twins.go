@@ -6,6 +6,7 @@ package routing
 import (
 	"slices"
 	"strconv"
+	"strings"
 
 	"github.com/cespare/xxhash/v2"
 
@@ -48,14 +49,14 @@ func (e *SharedBMCs) others(n *node.Node, keep func(*node.Node) bool) []*node.No
 	return found
 }
 
-// putOutlets notes the outlets of a node, nil = it is gone, and returns the nodes that share or shared one. mu is held.
+// putOutlets notes the outlet of a node, nil = it is gone, and returns the nodes that share or shared it. mu is held.
 func (e *SharedBMCs) putOutlets(uuid string, n *node.Node) []string {
 	before, now := e.outlets.Place(uuid), outlets.Of(e.drivers, n)
 	e.outlets.Put(uuid, now)
 	return append(e.outlets.Others(uuid, before), e.outlets.Others(uuid, now)...)
 }
 
-// atSameOutlet returns the nodes that have one of n's outlets under another spelling.
+// atSameOutlet returns the nodes that have n's outlet under another spelling.
 func (e *SharedBMCs) atSameOutlet(n *node.Node) (found []*node.Node) {
 	e.mu.RLock()
 	uuids := e.outlets.Others(n.UUID, outlets.Of(e.drivers, n))
@@ -67,6 +68,17 @@ func (e *SharedBMCs) atSameOutlet(n *node.Node) (found []*node.Node) {
 		}
 	}
 	return found
+}
+
+// MissingPort reports whether n's record says that it shares a machine, and a port might tell it from another node.
+func (e *SharedBMCs) MissingPort(n *node.Node) bool {
+	return n.Shared != "" && e.missingPort(n, e.others(n, (*node.Node).Contends))
+}
+
+// missingPort reports whether only one of n and another node of its outlet has a port.
+func (e *SharedBMCs) missingPort(n *node.Node, others []*node.Node) bool {
+	hasPort := outlets.Of(e.drivers, n).HasPort()
+	return slices.ContainsFunc(others, func(o *node.Node) bool { return outlets.Of(e.drivers, o).HasPort() != hasPort })
 }
 
 // atSameAddress returns those of them that have n's address, oldest first.
@@ -105,7 +117,7 @@ func (e *SharedBMCs) describe(n *node.Node, others []*node.Node, mayName func(*n
 	if len(others) == 0 {
 		return ""
 	}
-	text := "BMC " + e.drivers.Endpoint(n) + e.drivers.Behind(n)
+	text := "BMC " + strings.TrimSuffix(e.drivers.Endpoint(n), ":0") + e.drivers.Behind(n)
 	if n.Resolved != "" {
 		text += " (" + n.Resolved + ")"
 	}
@@ -120,6 +132,9 @@ func (e *SharedBMCs) describe(n *node.Node, others []*node.Node, mayName func(*n
 	text += " is also that of node " + named[0].UUID
 	if len(named) > 1 {
 		text += " and of " + strconv.Itoa(len(named)-1) + " more"
+	}
+	if e.missingPort(n, named) {
+		return text + effect + ". One of them has no plugin_port, so give both their ports."
 	}
 	return text + effect + ". Correct driver_info, or delete the node that is one too many."
 }

@@ -21,7 +21,7 @@ func newOutletBook(enrolled []Enrolled, drivers node.Catalog) *outletBook {
 	return book
 }
 
-// claim gives a node its outlets, and fails if another node has one of them under another spelling.
+// claim gives a node its outlet, and fails if another node has it under another spelling.
 func (b *outletBook) claim(label string, p outlets.Place) error {
 	if b.Place(label) == p {
 		return nil

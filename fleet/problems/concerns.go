@@ -4,6 +4,7 @@
 package problems
 
 import (
+	"cmp"
 	"slices"
 
 	"ferrite/inventory/health"
@@ -17,9 +18,19 @@ type concerns struct {
 	unerased  []health.Fault
 }
 
+// sharedOutlet is the fault of two nodes with one address and outlet, of which one has no port (S15).
+var sharedOutlet = health.Fault{
+	ID: "shared outlet", Kind: health.Machine, Condition: "shares its outlet with another node", Severity: node.HealthWarning,
+	Text: "The two nodes count as one machine, because one has no plugin_port. Give both their ports.",
+}
+
 // concernsOf returns those that a node has. intruders are the other nodes that have reached its machine.
-func concernsOf(n *node.Node, intruders []*node.Node) *concerns {
-	return keepIfAny(concerns{health.CheckMachine(n, intruders), n.StayedOff(), health.Unerased(n)})
+func concernsOf(n *node.Node, intruders []*node.Node, missingPort bool) *concerns {
+	check := health.CheckMachine(n, intruders)
+	if missingPort {
+		check.Fault = cmp.Or(check.Fault, sharedOutlet)
+	}
+	return keepIfAny(concerns{check, n.StayedOff(), health.Unerased(n)})
 }
 
 // concernsIn returns those that a health record lists.

@@ -14,7 +14,7 @@ import (
 )
 
 func TestASoundMachineTakesLittleMemory(t *testing.T) {
-	require.Nil(t, concernsOf(&node.Node{ProvisionState: node.Active, PowerState: node.PowerOn}, nil))
+	require.Nil(t, concernsOf(&node.Node{ProvisionState: node.Active, PowerState: node.PowerOn}, nil, false))
 	require.Nil(t, concernsIn(health.Record{}))
 	require.LessOrEqual(t, reflect.TypeFor[machine]().Size(), uintptr(632), "with its header, it fits the size class of 640 bytes")
 }

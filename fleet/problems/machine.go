@@ -163,7 +163,8 @@ func (m *machine) noteContact(p health.Pulse, now time.Time, at pace) {
 	awaitsCause := m.hasSilence && p.Contact == health.Untried // as after a takeover
 	due := !now.Before(m.contactDue) && len(m.looks) == 0
 	if matters && due && !awaitsCause {
-		m.looks, m.contactDue = append(m.looks, health.Look{At: now, BMC: m.bmc, Contact: contact}), now.Add(at.gap)
+		m.looks = append(m.looks, health.Look{At: now, BMC: m.bmc, Contact: contact, MaybeLogin: p.MaybeLogin})
+		m.contactDue = now.Add(at.gap)
 	}
 }
 

@@ -45,6 +45,7 @@ type Watcher struct {
 	Logger   *slog.Logger
 
 	Intruders     func() map[string][]*node.Node // by UUID, the other nodes that have reached a node's machine; it may be nil
+	MissingPort   func(*node.Node) bool          // whether a node shares its outlet with another, and one has no port; it may be nil
 	ListsConsoles func() bool                    // whether a console that stays down is a problem; nil = it is not
 
 	LogReads, PartReads, Failures atomic.Uint64 // since the start
@@ -159,7 +160,7 @@ func (w *Watcher) refresh(p health.Pulse, now time.Time) *machine {
 		}
 		m.rev, m.where = p.Rev, w.Place(n)
 		m.readNode(n, m.where.Controller, w.Examiner(n) != nil, now)
-		m.concerns = concernsOf(n, w.intruders[n.UUID])
+		m.concerns = concernsOf(n, w.intruders[n.UUID], w.MissingPort != nil && w.MissingPort(n))
 	}
 	if !m.recordIsRead {
 		m.recordIsRead = true

@@ -51,10 +51,16 @@ func (c Contact) Failed() bool { return c > Answers }
 // BadCertificate reports whether the conductor has rejected the BMC's certificate.
 func (c Contact) BadCertificate() bool { return c == ExpiredCertificate || c == UntrustedCertificate }
 
-func (c Contact) faults() []Fault {
+func (c Contact) faults(maybeLogin bool) []Fault {
 	f, failed := Failures[c]
 	if !failed {
 		return nil
 	}
-	return []Fault{{ID: f.Name, Kind: BMC, Condition: f.Condition, Severity: node.HealthWarning}}
+	fault := Fault{ID: f.Name, Kind: BMC, Condition: f.Condition, Severity: node.HealthWarning}
+	if c == Silent && maybeLogin {
+		fault.Condition += ", or the password is wrong"
+		fault.Text = "The driver cannot tell which. If all machines of this device fail, check the user and the password first, " +
+			"because further tries can lock the account."
+	}
+	return []Fault{fault}
 }

@@ -27,6 +27,7 @@ type Look struct {
 	Unerased  *[]Fault // likewise
 
 	ConsoleDown *bool // its line has stayed closed
+	MaybeLogin  bool  // a silent BMC may have refused the login
 }
 
 // Uneventful reports whether the look has only found that there is nothing new in the event logs of the last position. Such a look leaves
@@ -85,7 +86,7 @@ func (r Record) After(l Look, seen Sightings, settle time.Duration) (Record, boo
 	}
 	t := &tracker{all: slices.Clone(r.Problems), seen: seen, now: l.At, settle: settle}
 	if l.Contact != Untried {
-		t.observe(FromContact, l.Contact.faults(), func(id string) bool { return id != expiryID })
+		t.observe(FromContact, l.Contact.faults(l.MaybeLogin), func(id string) bool { return id != expiryID })
 	}
 	if l.Expiry != nil {
 		t.expiry(*l.Expiry)

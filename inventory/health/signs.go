@@ -69,4 +69,6 @@ type Pulse struct {
 	Signs   Signs
 	Events  uint32 // counts the traps and events of its BMC
 	Expiry  Expiry
+
+	MaybeLogin bool // its last failure may have been a refused login
 }

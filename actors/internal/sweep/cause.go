@@ -4,6 +4,7 @@
 package sweep
 
 import (
+	"errors"
 	"time"
 
 	"golang.org/x/time/rate"
@@ -12,13 +13,22 @@ import (
 	"ferrite/inventory/health"
 )
 
+// maybeLoginBit marks a failure that may have been a refused login.
+const maybeLoginBit = 1 << 16
+
 // failure returns why the last reading has failed; Untried = it has not.
-func (e *entry) failure() health.Contact { return health.Contact(e.seen.failure.Load()) }
+func (e *entry) failure() health.Contact {
+	return health.Contact(e.seen.failure.Load() &^ maybeLoginBit)
+}
 
 // noteFailure keeps the cause of a failed reading. A new one is logged, but each cause only once a minute.
 func (e *entry) noteFailure(err error) {
 	cause := bmc.ContactOf(err)
-	if e.seen.failure.Swap(uint32(cause)) == uint32(cause) {
+	code := uint32(cause)
+	if failure, described := errors.AsType[*bmc.Error](err); described && failure.MaybeLogin {
+		code |= maybeLoginBit
+	}
+	if e.seen.failure.Swap(code) == code {
 		return
 	}
 

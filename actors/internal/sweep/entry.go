@@ -64,7 +64,7 @@ type observed struct {
 	health    atomic.Uint32               // index into healthValues
 	signs     atomic.Uint32               // health.Signs of the last answer
 	expiry    atomic.Uint32               // health.Expiry of the last answer
-	failure   atomic.Uint32               // health.Contact of the last reading if it has failed, else 0
+	failure   atomic.Uint32               // health.Contact of the last reading if it has failed, with maybeLoginBit; else 0
 	hints     atomic.Uint32               // counts the events that it has reported
 	followed  atomic.Bool                 // the machine was seen as recorded, and no reading has failed or stalled since (P11)
 }

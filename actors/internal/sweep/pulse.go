@@ -32,6 +32,7 @@ func (s *Sweep) Pulses(all []health.Pulse) []health.Pulse {
 	for _, e := range s.inOrder {
 		p := health.Pulse{UUID: e.uuid, Rev: node.Rev(e.want.rev.Load()), Signs: health.Signs(e.seen.signs.Load()), Events: e.seen.hints.Load()}
 		p.Expiry = health.Expiry(e.seen.expiry.Load())
+		p.MaybeLogin = e.seen.failure.Load()&maybeLoginBit != 0
 		switch heard := p.Signs != 0 || e.lastAnswer() != 0; {
 		case e.silent():
 			p.Contact = cmp.Or(e.failure(), health.Silent)

@@ -24,22 +24,24 @@ func Of(d node.Drivers, n *node.Node) Place {
 
 type outlet struct{ host, name string }
 
-// parse returns the outlets of a place, and its port; "" = the program's default.
-func (p Place) parse() (all []outlet, port string) {
-	device, names, _ := strings.Cut(string(p), "/")
+// parse returns the outlet of a place, and its port; "" = the program's default.
+func (p Place) parse() (_ outlet, port string) {
+	device, name, _ := strings.Cut(string(p), "/")
 	colon := strings.LastIndexByte(device, ':')
 	if colon < 0 {
-		return nil, ""
+		return outlet{}, ""
 	}
 
-	for name := range strings.SplitSeq(names, ",") {
-		name = strings.TrimSpace(name)
-		if number, err := strconv.Atoi(name); err == nil {
-			name = strconv.Itoa(number)
-		}
-		all = append(all, outlet{device[:colon], name})
+	if number, err := strconv.Atoi(name); err == nil {
+		name = strconv.Itoa(number)
 	}
-	return all, strings.TrimLeft(device[colon+1:], "0")
+	return outlet{device[:colon], name}, strings.TrimLeft(device[colon+1:], "0")
+}
+
+// HasPort reports whether the place names a port.
+func (p Place) HasPort() bool {
+	_, port := p.parse()
+	return port != ""
 }
 
 // Index holds the places of nodes by their names or UUIDs. The zero value is empty.
@@ -63,32 +65,28 @@ func (x *Index) Put(id string, p Place) {
 	}
 
 	left, _ := x.places[id].parse()
-	for _, o := range left {
-		x.users[o] = slices.DeleteFunc(x.users[o], func(u user) bool { return u.id == id })
-		if len(x.users[o]) == 0 {
-			delete(x.users, o)
-		}
+	x.users[left] = slices.DeleteFunc(x.users[left], func(u user) bool { return u.id == id })
+	if len(x.users[left]) == 0 {
+		delete(x.users, left)
 	}
 	delete(x.places, id)
 
-	taken, port := p.parse()
-	for _, o := range taken {
+	if p != "" {
+		taken, port := p.parse()
 		x.places[id] = p
-		x.users[o] = append(x.users[o], user{id, port})
+		x.users[taken] = append(x.users[taken], user{id, port})
 	}
 }
 
-// Others returns the other nodes that share an outlet with a node at p, but whose place is spelled differently.
+// Others returns the other nodes that have the outlet of a node at p, but whose place is spelled differently.
 func (x *Index) Others(id string, p Place) (found []string) {
-	all, port := p.parse()
-	for _, o := range all {
-		for _, u := range x.users[o] {
-			sameDevice := u.port == port || u.port == "" || port == ""
-			if sameDevice && u.id != id && x.places[u.id] != p {
-				found = append(found, u.id)
-			}
+	o, port := p.parse()
+	for _, u := range x.users[o] {
+		sameDevice := u.port == port || u.port == "" || port == ""
+		if sameDevice && u.id != id && x.places[u.id] != p {
+			found = append(found, u.id)
 		}
 	}
 	slices.Sort(found)
-	return slices.Compact(found)
+	return found
 }

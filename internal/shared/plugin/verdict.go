@@ -30,7 +30,7 @@ func (p *program) judge(q request, a answer, lost error, took time.Duration) *bm
 
 	cost := took / time.Duration(p.parallel.Load())
 	if a.Error == failed && cost >= slowFailure {
-		cause := bmc.Error{Err: errSlow, Later: true}
+		cause := bmc.Error{Err: errSlow, Later: true, MaybeLogin: a.MaybeLogin}
 		p.stalls.add(q.machine, stall{cause: cause, firstRest: cost / 2, lastRest: 8 * cost})
 	} else if a.Error != unsupported { // that says nothing about the device
 		p.stalls.clear(q.machine, a.Error == "")
@@ -43,6 +43,7 @@ func (p *program) judge(q request, a answer, lost error, took time.Duration) *bm
 		return nil
 	case failed:
 		e.Later, e.Unknown = true, q.isCommand()
+		e.MaybeLogin = a.MaybeLogin
 	case expired:
 		e.Later = true
 		e.Err = errors.New("the driver's program could not send the command before its deadline")
