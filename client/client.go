@@ -169,6 +169,7 @@ func (c *Client) InBatch() *Client {
 
 // SelectedBy returns a client whose requests say by which field terms of a selector their nodes were found. With a term like
 // maintenance_reason=DIMM, ending a maintenance ends only that reason. Ironic and a service before 0.8.0 end all.
+// From 0.9.0 on, the same holds for a term of the field fault.
 func (c *Client) SelectedBy(terms string) *Client {
 	selecting := *c
 	selecting.selected = terms

@@ -126,6 +126,13 @@ func (c *Client) UnsetMaintenance(ctx context.Context, ident string) error {
 	return c.call(ctx, http.MethodDelete, nodePath(ident, "maintenance"), nil, nil)
 }
 
+// EndMaintenanceReason ends one reason for a node's maintenance, if the node has it. The maintenance ends with its last cause.
+// With evenIfInUse, "may be in use" ends too. A service before 0.9.0 answers 404.
+func (c *Client) EndMaintenanceReason(ctx context.Context, ident, reason string, evenIfInUse bool) error {
+	body := map[string]any{"reason": reason, "even_if_in_use": evenIfInUse}
+	return c.call(ctx, http.MethodPost, extensionPath(ident, "maintenance")+"/end", body, nil)
+}
+
 // Validity is the validation result of one interface of a node.
 type Validity struct {
 	Result *bool  `json:"result"` // nil = the driver has no such interface

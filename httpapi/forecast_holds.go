@@ -22,11 +22,11 @@ func (f forecast) maintenanceOf(targets []inventory.JobTarget) *loss.Maintenance
 	var request node.SetMaintenance
 	switch {
 	case f.spec.Verb == inventory.JobMaintenance && f.spec.Target == "on":
-		args, _ := wire.DecodeObject([]byte(f.body)) // maintenanceJobBody has made it
-		own := node.Hold{Kind: node.HoldBatch, Reason: node.Text(args["reason"])}
-		return &loss.Maintenance{Request: node.SetMaintenance{On: true}, Routine: own}
+		request = node.SetMaintenance{On: true, Reason: reasonIn([]byte(f.body))}
+		return &loss.Maintenance{Request: request, Routine: node.Hold{Kind: node.HoldBatch, Reason: request.Reason}}
 	case f.spec.Verb == inventory.JobMaintenance:
 		request = endMaintenanceOf([]byte(f.body))
+		request.Reason = reasonIn([]byte(f.body))
 	case f.spec.Verb != inventory.JobPatch || !unsetsMaintenance(f.body):
 		return nil
 	}
@@ -53,7 +53,11 @@ func unsetsMaintenance(patch string) bool {
 
 func (f forecast) ofMaintenance(n *node.Node) (_ loss.Loss, err error) {
 	m := *f.maintenance
-	if !m.Request.On {
+	switch {
+	case m.Request.On:
+	case m.Request.Reason != "":
+		m.Request.Only = n.ReasonNamed(m.Request.Reason)
+	default:
 		m.Request.Only, err = reasonsIn(f.spec.FieldTerms(), n)
 		if err != nil {
 			return loss.Loss{}, err

@@ -9,6 +9,7 @@ import (
 	"net/url"
 
 	"ferrite/internal/clusterversion"
+	"ferrite/inventory"
 	"ferrite/inventory/selector"
 	"ferrite/inventory/wire"
 	"ferrite/node"
@@ -49,6 +50,10 @@ func (r *request) beginMaintenance(m node.SetMaintenance) error {
 }
 
 func clearMaintenance(r *request) error {
+	if r.job != nil && reasonIn(r.ctx.PostBody()) != "" { // a client's body means nothing here, as in Ironic
+		return endReason(r)
+	}
+
 	n, err := r.theNode()
 	if err != nil {
 		return err
@@ -62,25 +67,45 @@ func clearMaintenance(r *request) error {
 	return r.submit(n, m, http.StatusAccepted)
 }
 
+// endReason is POST /v1/x/nodes/{node}/maintenance/end.
+func endReason(r *request) error {
+	args, err := r.arguments("reason", evenIfInUseArg)
+	if err != nil {
+		return err
+	}
+	reason, err := neededString(args, "reason")
+	if err != nil {
+		return err
+	}
+	n, err := r.theNode()
+	if err != nil {
+		return err
+	}
+
+	m := endMaintenanceOf(r.ctx.PostBody())
+	m.Only = n.ReasonNamed(reason)
+	return r.submit(n, m, http.StatusAccepted)
+}
+
+// requireJobsReason refuses a job that ends one reason while a conductor may run it that would end all.
+func (r *request) requireJobsReason(spec inventory.JobSpec, body string) error {
+	ends := spec.Verb == inventory.JobMaintenance && spec.Target == "off"
+	if !ends || r.s.cfg.Versions == nil || reasonIn([]byte(body)) == "" {
+		return nil
+	}
+
+	ctx, cancel := r.waitContext()
+	defer cancel()
+	return r.s.cfg.Versions.Require(ctx, clusterversion.JobReason)
+}
+
 // selectedReasons returns the reasons for maintenance by which a job or a client has selected a node; nil = it has not.
 func (r *request) selectedReasons(n *node.Node) (*node.Reasons, error) {
 	terms, err := r.selectedBy()
 	if err != nil {
 		return nil, err
 	}
-	only, err := reasonsIn(terms, n)
-	if err != nil {
-		return nil, err
-	}
-
-	othersStay := len(n.HoldsAfter(node.SetMaintenance{Only: only})) > 0
-	if !othersStay || r.s.cfg.Versions == nil {
-		return only, nil
-	}
-
-	ctx, cancel := r.waitContext()
-	defer cancel()
-	return only, r.s.cfg.Versions.Require(ctx, clusterversion.OneReason)
+	return reasonsIn(terms, n)
 }
 
 // selectedBy returns the field terms by which the request's node was found.
@@ -111,26 +136,37 @@ func reasonsIn(fieldTerms string, n *node.Node) (*node.Reasons, error) {
 func maintenanceJobBody(target string, args map[string]any, _ any) (any, error) {
 	reason, ok := args["reason"].(string)
 	switch {
-	case target == "off":
-		return endMaintenanceBody(args)
-	case target != "on":
+	case target != "on" && target != "off":
 		return nil, invalid(`Invalid target: wanted "on" or "off", found %.80q`, target)
 	case !ok && args["reason"] != nil:
 		return nil, invalid("Invalid reason: wanted a string, found %s", wire.Shown(args["reason"]))
+	case target == "on":
+		return map[string]any{"reason": reason}, onlyArgs(args, "reason")
+	case ok && reason == "":
+		return nil, invalid("Invalid reason: it is empty. Leave it out to end the whole maintenance.")
+	default:
+		return endMaintenanceBody(args)
 	}
-	return map[string]any{"reason": reason}, onlyArgs(args, "reason")
 }
 
-// endMaintenanceBody is empty, as in Ironic's request, unless the job also ends "may be in use".
+// endMaintenanceBody is empty, as in Ironic's request, unless the job ends only one reason, or also "may be in use".
 func endMaintenanceBody(args map[string]any) (any, error) {
 	even, isBool := args[evenIfInUseArg].(bool)
 	if !isBool && args[evenIfInUseArg] != nil {
 		return nil, invalid("Invalid %s: wanted true or false, found %s", evenIfInUseArg, wire.Shown(args[evenIfInUseArg]))
 	}
-	if !even {
-		return nil, onlyArgs(args, evenIfInUseArg)
+
+	err := onlyArgs(args, "reason", evenIfInUseArg)
+	if !even && args["reason"] == nil {
+		return nil, err
 	}
-	return args, onlyArgs(args, evenIfInUseArg)
+	return args, err
+}
+
+// reasonIn returns the reason in the body of a job for maintenance; "" = it has none.
+func reasonIn(body []byte) string {
+	args, _ := wire.DecodeObject(body) // maintenanceJobBody has made it
+	return node.Text(args["reason"])
 }
 
 // endMaintenanceOf returns the message for such a body.

@@ -17,27 +17,26 @@ import (
 // unfinishedUpgrade is a cluster that may still have members of the previous release.
 type unfinishedUpgrade struct{}
 
-func (unfinishedUpgrade) Has(f clusterversion.Feature) bool { return clusterversion.V5.Has(f) }
+func (unfinishedUpgrade) Has(f clusterversion.Feature) bool { return clusterversion.Floor.Has(f) }
 
 func (unfinishedUpgrade) Require(_ context.Context, f clusterversion.Feature) error {
 	return &node.Error{Kind: node.Conflict, Text: f.Name}
 }
 
-func TestOneOfSeveralReasonsEndsOnlyAfterTheUpgrade(t *testing.T) { // G3, L1
-	const path = "/v1/nodes/" + sampleNode + "/maintenance"
-	w := newWorld(t, func(c *httpapi.Config) { c.Versions = unfinishedUpgrade{} })
+func TestOnlyAJobWaitsForTheUpgradeToEndOneReason(t *testing.T) { // G3, L1
+	const path = "/v1/nodes/" + sampleNode
+	w := newWorld(t, func(c *httpapi.Config) {
+		withJobs(c)
+		c.Versions = unfinishedUpgrade{}
+	})
 	w.seed()
-	begin := func(reason string) { w.want(202, "PUT", path, `{"reason":"`+reason+`"}`, "Ferrite-Batch: 1") }
-	end := func() int {
-		return w.do("DELETE", path, "", "Ferrite-Batch: 1", "Ferrite-Selected-By: maintenance_reason=switch").StatusCode
-	}
+	w.want(202, "PUT", path+"/maintenance", `{"reason":"DIMM"}`)
+	w.want(202, "PUT", path+"/maintenance", `{"reason":"switch"}`, "Ferrite-Batch: 1")
 
-	w.want(202, "DELETE", path, "")
-	begin("switch")
-	assert.Equal(t, 202, end(), "an older conductor ends the only reason just as well")
+	w.want(409, "POST", "/v1/x/bulk", `{"selector":"*","verb":"maintenance","target":"off","args":{"reason":"switch"}}`)
+	w.want(202, "POST", "/v1/x/nodes/"+sampleNode+"/maintenance/end", `{"reason":"switch"}`)
+	assert.Equal(t, "DIMM", w.want(200, "GET", path, "").get("maintenance_reason"))
 
-	begin("DIMM")
-	begin("switch")
-	assert.Equal(t, 409, end())
-	assert.Equal(t, "DIMM; switch", w.want(200, "GET", "/v1/nodes/"+sampleNode, "").get("maintenance_reason"))
+	w.want(202, "DELETE", path+"/maintenance", `{"reason":"switch"}`)
+	assert.Equal(t, false, w.want(200, "GET", path, "").get("maintenance"), "Ironic's route ignores the body")
 }

@@ -63,6 +63,7 @@ var closedBy = map[string][]string{
 	"node:set_indicator_state": {"PUT nodes/{node}/identify"},
 	"node:vif:attach":          {"PUT nodes/{node}/vifs"},
 	"conductor:get":            {"GET cluster", "GET cluster/owners", "GET user-files"},
+	"node:clear_maintenance":   {"POST nodes/{node}/maintenance/end"},
 	"node:set_maintenance": {
 		"PUT nodes/{node}/suspicion", "DELETE nodes/{node}/events", "POST problems/acknowledge", "POST problems/unacknowledge", "POST problems/close",
 	},

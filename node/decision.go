@@ -148,8 +148,9 @@ func (SyncSample) MsgName() string { return "SyncSample" }
 
 // RecoverySample is a good reading of a node in fault "power failure" (spec power.md section 7).
 type RecoverySample struct {
-	Rev   Rev
-	State PowerState
+	Rev      Rev
+	State    PowerState
+	NewlyOff bool // it is "off", and the reading before was not; the next one comes one interval of the power sync later
 }
 
 // MsgName names the message.

@@ -8,7 +8,6 @@ import (
 	"slices"
 	"strings"
 
-	"ferrite/internal/errcode"
 	"ferrite/internal/redact"
 )
 
@@ -30,7 +29,7 @@ const (
 
 // Bounds of what a record keeps beside maintenance_reason.
 const (
-	maxBatchHolds = 4
+	maxReasons    = 16  // that people have given
 	maxHoldReason = 500 // characters
 )
 
@@ -145,8 +144,9 @@ func (n *Node) setHolds(holds []Hold) {
 	}
 }
 
+func byPerson(h Hold) bool { return h.Kind == HoldOperator || h.Kind == HoldBatch }
+
 func withOperator(holds []Hold, h Hold) []Hold {
-	byPerson := func(h Hold) bool { return h.Kind == HoldOperator || h.Kind == HoldBatch }
 	at := slices.IndexFunc(holds, byPerson)
 	if at < 0 {
 		return append(holds, h)
@@ -154,29 +154,17 @@ func withOperator(holds []Hold, h Hold) []Hold {
 	return slices.Insert(slices.DeleteFunc(holds, byPerson), at, h)
 }
 
-// withBatch adds nothing for a repeated request. Beyond the bound, the newest hold gives way: the oldest is the easiest to forget.
+// withBatch adds nothing for a repeated request.
 func withBatch(holds []Hold, h Hold) []Hold {
-	var batches []int
-	for at, other := range holds {
-		if other.Kind != HoldBatch {
-			continue
-		}
-
-		repeats := storedReason(other.Reason) == storedReason(h.Reason)
-		if repeats && h.Author != "" && other.Author == h.Author {
-			return asLatest(holds, at)
-		}
-		if repeats {
-			return holds
-		}
-		batches = append(batches, at)
-	}
-
-	if len(batches) < maxBatchHolds {
+	at := slices.IndexFunc(holds, func(other Hold) bool { return other.Kind == HoldBatch && sameReason(other.Reason, h.Reason) })
+	switch {
+	case at < 0:
 		return append(holds, h)
+	case h.Author != "" && holds[at].Author == h.Author:
+		return asLatest(holds, at)
+	default:
+		return holds
 	}
-	holds[batches[len(batches)-1]] = h
-	return holds
 }
 
 // asLatest moves a hold behind the others of its author. All other holds keep their places.
@@ -227,31 +215,8 @@ func storedReason(reason string) string {
 	return fmt.Sprintf("%.*s", maxHoldReason, redact.URLSecrets(reason))
 }
 
+func sameReason(a, b string) bool { return storedReason(a) == storedReason(b) }
+
 func indexOfHold(holds []Hold, kind HoldKind) int {
 	return slices.IndexFunc(holds, func(h Hold) bool { return h.Kind == kind })
-}
-
-// RefusesInBatch returns the refusal of a request that is one of many, and would end the hold "may be in use" without saying so.
-// An active node is not refused: its record shows the use, as after an adoption, so nobody can take its machine for a free one.
-func (n *Node) RefusesInBatch(m Msg) error {
-	hidesUse := n.Suspect && n.ProvisionState != Active
-	if !EndsHoldsUnchecked(m) || !hidesUse {
-		return nil
-	}
-
-	return Refuse(m.MsgName(), n, Conflict, "The node stays in maintenance, because its machine may be in use. Check the machine. "+
-		`Then end the maintenance of this node alone, or use "ferrite node maintenance off --even-if-in-use".`).
-		WithCode(errcode.MayBeInUse)
-}
-
-// EndsHoldsUnchecked reports whether a request ends a maintenance, and does not say that the machine has been checked.
-func EndsHoldsUnchecked(m Msg) bool {
-	switch m := m.(type) {
-	case SetMaintenance:
-		return !m.On && !m.EvenIfInUse
-	case UpdateNode:
-		return slices.Contains(m.Changed, "maintenance") && !m.Want.Maintenance
-	default:
-		return false
-	}
 }

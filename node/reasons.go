@@ -5,9 +5,10 @@ package node
 
 import "slices"
 
-// Reasons are those parts of maintenance_reason by which a request has selected its node. It ends no other hold (G3).
+// Reasons are the holds that a request names, or by which it has selected its node. It ends no other hold (G3).
 type Reasons struct {
-	Texts []string // in their stored form; none = the request ends nothing
+	Texts []string // parts of maintenance_reason, in their stored form; none = the request ends nothing
+	Fault string   `json:",omitzero"` // if set, it counts instead of Texts, which are then for a conductor of 0.8.0
 }
 
 // ReasonsWhere returns the parts of maintenance_reason that fit.
@@ -22,6 +23,23 @@ func (n *Node) ReasonsWhere(fits func(reason string) bool) *Reasons {
 	return fitting
 }
 
+// ReasonNamed returns the part of maintenance_reason that has a text, if there is one.
+func (n *Node) ReasonNamed(text string) *Reasons {
+	return n.ReasonsWhere(func(reason string) bool { return sameReason(reason, text) })
+}
+
+// ReasonOfFault returns the hold that gives the node its fault, if it has one.
+func (n *Node) ReasonOfFault() *Reasons {
+	holds := n.Holds()
+	if len(holds) == 0 || n.Fault == "" {
+		return &Reasons{}
+	}
+
+	only := n.ReasonNamed(holds[0].Reason)
+	only.Fault = n.Fault
+	return only
+}
+
 // HoldsAfter returns the holds that outlast a request to end the maintenance.
 func (n *Node) HoldsAfter(m SetMaintenance) (kept []Hold) {
 	if m.Only == nil {
@@ -32,6 +50,9 @@ func (n *Node) HoldsAfter(m SetMaintenance) (kept []Hold) {
 	shown := shownHolds(holds)
 	for at, h := range holds {
 		isSelected := slices.Contains(shown, at) && slices.Contains(m.Only.Texts, storedReason(h.Reason))
+		if m.Only.Fault != "" {
+			isSelected = h.Fault == m.Only.Fault
+		}
 		isChecked := h.Kind == HoldSuspect && m.EvenIfInUse
 		if !isSelected && !isChecked {
 			kept = append(kept, h)

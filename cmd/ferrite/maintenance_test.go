@@ -111,3 +111,48 @@ func TestTheAdviceForMachinesThatMayBeInUseWorks(t *testing.T) { // G3
 	require.ErrorContains(t, api.UnsetMaintenance(t.Context(), "n1"), `"ferrite node maintenance off n1"`)
 	succeeds(t, "node maintenance off n1")
 }
+
+func TestOneReasonEndsOnTheGivenNodes(t *testing.T) { // G3
+	slow.Costly(t)
+	api, _ := conductorWithNodes(t, 4)
+	const odd = `2.5"*,`
+	reasons := func() (all []string) {
+		for _, name := range []string{"n1", "n2", "n3", "n4"} {
+			n, err := api.GetNode(t.Context(), name)
+			require.NoError(t, err)
+			all = append(all, n.MaintenanceReason)
+		}
+		return all
+	}
+
+	for _, targets := range []string{"n[1-3]", "n[1-3] --wave-size 3", "--select n[1-3]"} {
+		succeeds(t, "node maintenance off n[1-4]")
+		succeeds(t, "node maintenance on n1 --reason "+odd)
+		succeeds(t, "node maintenance on n2 --reason DIMM")
+		succeeds(t, "node maintenance on n[2-4] --reason "+odd)
+		succeeds(t, "node maintenance on --select n2 --reason fan")
+
+		assert.NotContains(t, succeeds(t, "node maintenance off --dry-run --reason "+odd+" "+targets), "would end")
+		said := succeeds(t, "node maintenance off --reason "+odd+" "+targets)
+		assert.Contains(t, said, "maintenance off: n[1,3]\nstill in maintenance: n2\n", targets)
+		assert.Equal(t, []string{"", "DIMM; fan", "", odd}, reasons(), targets)
+	}
+
+	assert.Regexp(t, `(?s)"end": "still in maintenance".*"DIMM"`, succeeds(t, "node maintenance off n2 --reason DIM -o json"))
+	assert.Contains(t, succeeds(t, "node maintenance off --select maintenance_reason=*fan*"), "still in maintenance: n2")
+	assert.Contains(t, succeeds(t, "node maintenance off n2 --reason DIMM"), "maintenance off: n2")
+}
+
+func TestOneNodesReasonIsNotReplacedInSilence(t *testing.T) { // G3
+	slow.Costly(t)
+	conductorWithNodes(t, 1)
+	assert.NotContains(t, succeeds(t, "node maintenance on n1 --reason DIMM"), "warning")
+	assert.NotContains(t, succeeds(t, "node maintenance on n1 --reason DIMM"), "warning")
+
+	s := typeCommand(t, "node maintenance on n1 --reason switch")
+	assert.Contains(t, s.question(), `"DIMM"`)
+	s.press("\n").end(1)
+
+	assert.Regexp(t, `warning: [^\n]*"DIMM"`, succeeds(t, "node maintenance on n1 --reason switch"))
+	assert.NotContains(t, succeeds(t, "node list --fields maintenance_reason"), "DIMM")
+}

@@ -40,9 +40,6 @@ type Feature struct {
 // GaveUpNotes stores which errors are the power sync's own. A member of 0.7.0 would not show a wait for firmware beside one.
 var GaveUpNotes = Feature{Name: "clearing the error of a power failure without a delay", Needs: V6}
 
-// OneReason ends a part of a maintenance. A member of 0.7.0 would end all of it.
-var OneReason = Feature{Name: "ending one of a node's reasons for maintenance", Needs: V6}
-
 // ConsoleProblems stores a problem for a console that stays down. A member of 0.7.0 would never end it.
 var ConsoleProblems = Feature{Name: "listing a console that stays down as a problem", Needs: V6}
 
@@ -52,8 +49,11 @@ var FormerAddresses = Feature{Name: "keeping an address taken after a failed tea
 // JobPace stores optional fields in a job's record. A member of 0.8.0 would ignore them, and run the job at another pace.
 var JobPace = Feature{Name: "letting jobs choose their pace by their work", Needs: V7}
 
+// JobReason lets a job name the reason for maintenance that it ends. A member of 0.8.0 would end all reasons.
+var JobReason = Feature{Name: "ending one reason for maintenance in a job", Needs: V7}
+
 // features are those that need more than the Floor.
-var features = []Feature{JobPace}
+var features = []Feature{JobPace, JobReason}
 
 // Has reports whether a cluster of this version may use a feature.
 func (v Version) Has(f Feature) bool { return v >= f.Needs }

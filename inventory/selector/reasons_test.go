@@ -38,3 +38,24 @@ func TestOnlyTheSelectedReasonsEnd(t *testing.T) { // G3
 		assert.Equal(t, want, kept, text)
 	}
 }
+
+func TestASelectionByFaultEndsOnlyThatFault(t *testing.T) { // G3
+	failure := node.Hold{Kind: node.HoldPower, Reason: "silent", Fault: node.FaultPower}
+	for _, person := range []node.Hold{{Kind: node.HoldBatch, Reason: "board swap"}, {Kind: node.HoldOperator, Reason: "silent"}} {
+		n := &node.Node{}
+		n.AddHold(failure)
+		n.AddHold(person)
+		after := func(terms string) []node.Hold {
+			s, err := Parse(terms)
+			require.NoError(t, err)
+			return n.HoldsAfter(node.SetMaintenance{Only: s.Reasons(n)})
+		}
+
+		assert.Equal(t, []node.Hold{person}, after(`fault="power failure"`))
+		assert.Empty(t, after(`fault!="clean failure"`))
+
+		n.EndHolds(node.HoldPower)
+		assert.Equal(t, []node.Hold{person}, after(`fault="power failure"`), "the fault has ended since the selection")
+		assert.Empty(t, after(`fault=""`))
+	}
+}

@@ -83,5 +83,6 @@ var table = []Row{
 	{[]Kind{NoPowerOff}, Own, Requests, SwitchesOff},
 	{[]Kind{NoPowerOff}, Own, PowerSync, Starts | SwitchesOff},
 	{[]Kind{Maintenance}, Own, Requests | Installer, Provisions},
+	{[]Kind{Maintenance}, Child, PowerSync, SwitchesOff},
 	{[]Kind{Retired}, Own, Requests, Offers},
 }

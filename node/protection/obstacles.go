@@ -74,7 +74,7 @@ func Explain(p Protection, visible bool) Obstacle {
 	case detail != "":
 		o.Reason += " " + detail
 	}
-	if p.Kind == gate.Maintenance && of.Fault == node.FaultPower && !of.HasHold(node.HoldBatch) {
+	if p.Kind == gate.Maintenance && of.HeldOnlyBy(node.HoldPower) {
 		o.Ends = "It ends by itself when the BMC answers again, unless power_failure_recovery_interval is 0. You can also unset it."
 	}
 	if p.Via != gate.Own {

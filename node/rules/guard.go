@@ -23,7 +23,8 @@ func (s *step) losesGuard(m node.Msg) bool {
 	needsMaintenance := known && s.n.RunningFlow() == nil && !s.endsWithMaintenance(t) // the guard would set it again
 	switch m := m.(type) {
 	case node.SetMaintenance:
-		return !m.On && needsMaintenance
+		endsMaintenance := !m.On && len(s.n.HoldsAfter(m)) == 0
+		return needsMaintenance && endsMaintenance
 	case node.UpdateNode:
 		after := step{n: s.n.Clone()}
 		after.assign(m)

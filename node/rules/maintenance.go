@@ -9,7 +9,6 @@ import (
 	"ferrite/internal/errcode"
 	"ferrite/node"
 	"ferrite/node/gate"
-	"ferrite/node/internal/belief"
 )
 
 // onSetMaintenance handles PUT and DELETE /maintenance: one commit, no intent (S8).
@@ -60,20 +59,13 @@ func (s *step) inBatch() bool { return s.env.Meta.Batch || s.origin() == gate.Jo
 
 func (s *step) holdForPerson(m node.SetMaintenance) {
 	s.expectRepair()
-	belief.HeldByPerson(s.n)
 	if s.inBatch() {
 		s.n.AddHold(node.Hold{Kind: node.HoldBatch, Reason: m.Reason, Author: m.Author})
 		return
 	}
 
 	s.n.AddHold(node.Hold{Kind: node.HoldOperator, Reason: m.Reason})
-	if s.n.HasHold(node.HoldPower) {
-		s.remark("This maintenance ends when the BMC answers again, because the node has a power failure. To keep it, end it and set it again.")
-	}
 }
-
-// endPowerFailure ends that hold. As in Ironic, a maintenance that was set for this node meanwhile ends with it.
-func (s *step) endPowerFailure() { s.n.EndHolds(node.HoldPower, node.HoldOperator) }
 
 // protect adds a hold that keeps a machine from harm. It replaces a power failure, because that fault tells clients and
 // conductors of 0.5.0 that the whole maintenance ends when the BMC answers.

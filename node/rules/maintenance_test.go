@@ -70,28 +70,48 @@ func TestIronicsRequestReplacesTheReasonButNotTheEvidence(t *testing.T) {
 	}
 }
 
-func TestTheReasonsOfBatchesAreBoundedAndKeepNoSecret(t *testing.T) {
+func TestNoReasonGivesWayToAnother(t *testing.T) { // G3
 	r := installed(t, node.Manageable)
-	for _, reason := range []string{"DIMM", "a", "a", "b", "c", "d"} {
-		r.holdInBatch(reason)
+	r.send(node.SetMaintenance{On: true, Reason: "DIMM swap, lid open"})
+	for hour := range 15 {
+		r.holdInBatch(fmt.Sprintf("health check failed at %02d:00", hour))
 	}
-	assert.Equal(t, "DIMM; a; b; d", r.n.MaintenanceReason)
+	r.holdInBatch("health check failed at 03:00")
+	require.Len(t, r.n.Holds(), 16)
 
-	r.holdInBatch("https://ann:secret@tickets/1 " + strings.Repeat("long ", 500))
+	r.env.Meta.Batch = true
+	_, err := Step(r.env, r.n, node.SetMaintenance{On: true, Reason: "one more"})
+	require.ErrorContains(t, err, `They are: "DIMM swap, lid open", "health check failed at 00:00", `)
+	require.ErrorContains(t, err, `"health check failed at 14:00".`)
+
+	r.send(node.SetMaintenance{Only: r.n.ReasonsWhere(func(reason string) bool { return strings.HasPrefix(reason, "health") })})
+	assert.Equal(t, []node.Hold{{Kind: node.HoldOperator, Reason: "DIMM swap, lid open"}}, r.n.Holds())
+}
+
+func TestALongReasonKeepsNoSecretAndEndsByItsText(t *testing.T) {
+	long := "https://ann:secret@tickets/1 " + strings.Repeat("long ", 500)
+	r := installed(t, node.Manageable)
+	r.holdInBatch("DIMM")
+	r.holdInBatch(long)
 	stored := fmt.Sprint(r.n.StoredHolds)
 	assert.NotContains(t, stored, "secret")
 	assert.Less(t, len(stored), 600)
+
+	r.holdInBatch("fan")
+	r.send(node.SetMaintenance{Only: r.n.ReasonNamed(long)})
+	assert.Equal(t, "DIMM; fan", r.n.MaintenanceReason)
 }
 
-func TestARecoveryLeavesTheHoldOfABatch(t *testing.T) {
+func TestOneReasonEndsBesideMayBeInUse(t *testing.T) { // G3
 	r := installed(t, node.Manageable)
-	r.n.AddHold(node.Hold{Kind: node.HoldPower, Reason: "silent", Fault: node.FaultPower})
+	r.send(node.SetMaintenance{On: true, Suspect: true, Reason: "wrong serial"})
 	r.holdInBatch("switch work")
-	assert.Equal(t, node.FaultPower, r.n.Fault)
+	r.env.Meta.Batch = true
 
-	r.send(node.RecoverySample{Rev: r.n.Rev, State: node.PowerOff})
-	assert.Equal(t, []node.Hold{{Kind: node.HoldBatch, Reason: "switch work"}}, r.n.Holds())
-	assert.Empty(t, r.n.Fault)
+	_, err := Step(r.env, r.n, node.SetMaintenance{Only: r.n.ReasonNamed("wrong serial")})
+	require.ErrorContains(t, err, "may be in use")
+	r.send(node.SetMaintenance{Only: r.n.ReasonNamed("switch work")})
+	assert.Equal(t, []node.Hold{{Kind: node.HoldSuspect, Reason: "wrong serial"}}, r.n.Holds())
 }
 
 func TestAnOperatorsWordsAreNotTakenForTheGuards(t *testing.T) {

@@ -141,8 +141,11 @@ func (s *step) onRecoverySample(m node.RecoverySample) (node.Decision, error) {
 	if !usable || !valid || !awaited {
 		return node.Decision{}, nil
 	}
+	if belief.MayBeStale(s.n, m) {
+		return node.Decision{}, nil
+	}
 
-	s.endPowerFailure()
+	s.n.EndHolds(node.HoldPower)
 	s.n.Refused = nil
 
 	verdict := belief.Recover(&s.env, s.n, m.State)

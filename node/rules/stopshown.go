@@ -33,7 +33,7 @@ func (s *step) endPowerFailureAtStop() bool {
 		return false
 	}
 
-	s.endPowerFailure()
+	n.EndHolds(node.HoldPower)
 	belief.ResetRetries(n)
 	n.SetError(node.NoteOtherMachine, n.OtherMachine().Note)
 	return true

@@ -131,6 +131,9 @@ func (e *entry) update(n *node.Node) {
 	oldMode, oldPower, first := e.mode(), e.want.power.Load()&stateBits, e.want.rev.Load() == 0
 	e.locate(n)
 	e.noteFault(n)
+	if (mode == modeRecover) != (oldMode == modeRecover) {
+		e.pace.differs.Store(false)
+	}
 	forgiven := mode == modeSync && n.SyncFails == 0 && e.pace.missed.Swap(0) != 0
 	if mode == modeSync && oldMode != modeSync {
 		e.seen.awaitFirst(time.Now())

@@ -30,7 +30,7 @@ const (
 type pace struct {
 	missed  atomic.Uint32 // consecutive failures
 	quick   atomic.Uint32 // quick readings that are left after a change
-	differs atomic.Bool   // the last answer was not the recorded state
+	differs atomic.Bool   // the last answer was not the recorded state; in a power failure: the last reading has shown "off"
 	resting atomic.Bool   // the last reading was skipped because of the BMC's backoff, so the next is a regular one
 	hinted  atomic.Bool   // the BMC has reported an event, and no reading has begun since
 	pending atomic.Bool   // the entry is in Sweep.pending
@@ -87,9 +87,11 @@ func (e *entry) paceAfterFailure(mode uint32, skipped bool) {
 	e.keepTurns()
 	e.pace.missed.Add(1)
 	e.pace.quick.Store(0)
-	if mode != modeRecover { // in that mode the pause began with this reading
-		e.reschedule()
+	if mode == modeRecover { // the pause began with this reading
+		e.pace.differs.Store(false)
+		return
 	}
+	e.reschedule()
 }
 
 // keepTurns stops the backoff of a node that fails only here, or whose machine waits for a start. Its failures count
@@ -117,7 +119,8 @@ func (s *Sweep) reschedulePending() {
 			due = s.nextPhase(e)
 		}
 		// Hinted readings are rate-limited. A hinted reading also waits for one in flight, which may have begun before the event.
-		if at := max(s.now+1, e.sched.hintFrom); e.pace.hinted.Load() && !e.reading.busy.Load() && at < due {
+		takesHint := e.pace.hinted.Load() && !e.reading.busy.Load() && !e.awaitsSecondOff() // a restarted BMC sends events
+		if at := max(s.now+1, e.sched.hintFrom); takesHint && at < due {
 			due, extra = at, true
 		}
 		e.sched.extra = extra
@@ -147,6 +150,8 @@ func (s *Sweep) nextDue(e *entry) uint64 {
 func (s *Sweep) outOfTurn(e *entry) (ticks uint64, extra bool) {
 	missed, mode := e.pace.missed.Load(), e.mode()
 	switch {
+	case e.awaitsSecondOff():
+		return secondOffTicks, false
 	case mode == modeRecover && s.settings.Load().Recovery > 0:
 		return s.untilProbe(e, e.net.silentIn(), s.recoveryTicks(e)), false
 	case mode != modeSync:

@@ -176,7 +176,7 @@ func (e *entry) differed(r *result, state node.PowerState) {
 		e.report(sample)
 	case r.mode == modeRecover && (state == node.PowerOn || state == node.PowerOff):
 		e.pace.missed.Store(0)
-		e.report(node.RecoverySample{Rev: r.rev, State: state})
+		e.report(node.RecoverySample{Rev: r.rev, State: state, NewlyOff: e.noteRecovery(state)})
 	}
 }
 

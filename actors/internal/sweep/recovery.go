@@ -16,6 +16,8 @@ const (
 
 	// usualRecovery is the default of power_failure_recovery_interval. A site that sets more wants its BMCs left alone.
 	usualRecovery = 5 * time.Minute
+
+	secondOffTicks = roundTicks*16/15 + 2 // a whole interval of the power sync, of which a turn is 15/16
 )
 
 // noteFault keeps the end of a power failure's early part. Only the node's actor calls it, before the node leaves its
@@ -32,6 +34,21 @@ func (e *entry) noteFault(n *node.Node) {
 		e.want.earlyUntil.Store(uint32(max(1, n.UpdatedAt.Add(earlyRecovery).Unix())))
 	}
 }
+
+// noteRecovery takes an answer in a power failure, and reports whether it is the first "off" in a row. The next reading then comes
+// one interval of the power sync later.
+func (e *entry) noteRecovery(state node.PowerState) (newlyOff bool) {
+	isOff := state == node.PowerOff
+	wasOff := e.pace.differs.Swap(isOff)
+	newlyOff = isOff && !wasOff
+	if newlyOff {
+		e.reschedule()
+	}
+	return newlyOff
+}
+
+// awaitsSecondOff reports whether that reading is still to come.
+func (e *entry) awaitsSecondOff() bool { return e.mode() == modeRecover && e.pace.differs.Load() }
 
 // recoveryTicks is the pause between the beginnings of two readings of a node in power failure, however often its BMC has failed (spec
 // power.md section 7). mu is held.

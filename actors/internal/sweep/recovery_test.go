@@ -176,3 +176,35 @@ func TestABMCThatOwesAStartIsReadInEveryTurn(t *testing.T) { // P11
 	b.pass(20 * testInterval)
 	assert.GreaterOrEqual(t, len(b.bmcs[0].asked), 20)
 }
+
+func TestOffIsReadAgainAfterOneIntervalOfThePowerSync(t *testing.T) { // P11
+	for name, age := range map[string]time.Duration{"a new power failure": 0, "an old one": time.Hour} {
+		b := sweepOnTable(t, 1, nil)
+		n := b.failNow(func(n *node.Node) { n.UpdatedAt = n.UpdatedAt.Add(-age) })
+		m := b.bmcs[0]
+		next := func() (sample node.RecoverySample, after time.Duration) {
+			clear(b.reported)
+			for b.reported[n.UUID] == nil {
+				require.Less(t, after, 2*usualRecovery, name)
+				b.pass(time.Second)
+				after += time.Second
+			}
+			return b.reported[n.UUID].(node.RecoverySample), after
+		}
+
+		m.dead = false
+		first, _ := next()
+		require.True(t, first.NewlyOff, name)
+
+		m.dead = true
+		b.pass(2 * testInterval)
+		m.dead = false
+		again, _ := next()
+		require.True(t, again.NewlyOff, "%s: the BMC has restarted again", name)
+
+		m.e.hint()
+		second, after := next()
+		require.False(t, second.NewlyOff, name)
+		require.InDelta(t, testInterval.Seconds(), after.Seconds(), 2, name)
+	}
+}

@@ -6,6 +6,7 @@ package loss
 import (
 	"cmp"
 	"fmt"
+	"maps"
 	"slices"
 	"strings"
 
@@ -25,26 +26,20 @@ type Maintenance struct {
 	Routine node.Hold // the hold that the request is taken to mean; zero = none
 }
 
-// RoutineHold returns the hold of a batch that more of the nodes have than any other; zero = there is none.
+// RoutineHold returns the hold of a batch that all the nodes have; zero = there is none, or more than one.
 func RoutineHold(nodes []*node.Node) (routine node.Hold) {
 	counts := map[node.Hold]int{}
-	most := 0
 	for _, n := range nodes {
 		for _, h := range n.Holds() {
-			if h.Kind != node.HoldBatch {
-				continue
-			}
-			h = asShown(h)
-			counts[h]++
-			if counts[h] > most {
-				most = counts[h]
-				routine = h
-			} else if counts[h] == most {
-				routine = node.Hold{}
-			}
+			counts[asShown(h)]++
 		}
 	}
-	return routine
+
+	maps.DeleteFunc(counts, func(h node.Hold, count int) bool { return h.Kind != node.HoldBatch || count < len(nodes) })
+	if common := slices.Collect(maps.Keys(counts)); len(common) == 1 {
+		return common[0]
+	}
+	return node.Hold{}
 }
 
 // Notices names the other holds of a node. A person is asked before the end of one that would not come back by itself.
@@ -80,7 +75,8 @@ func (m Maintenance) Notices(n *node.Node, withReasons bool) (all []Notice) {
 // means reports whether a hold that the request sets or ends is the one that its user has in mind.
 func (m Maintenance) means(h node.Hold) bool {
 	if m.Request.Only != nil {
-		return h.Kind == node.HoldBatch
+		isNamed := m.Request.Reason != "" || m.Request.Only.Fault != "" // a pattern can fit more than its user knows
+		return h.Kind == node.HoldBatch || isNamed && h.Kind != node.HoldSuspect
 	}
 	return h == asShown(m.Routine)
 }

@@ -20,11 +20,12 @@ func heldBy(holds ...node.Hold) *node.Node {
 	return n
 }
 
-func TestOnlyTheCommonestHoldOfABatchIsRoutine(t *testing.T) {
+func TestOnlyAHoldOfABatchThatAllNodesHaveIsRoutine(t *testing.T) {
 	rack := node.Hold{Kind: node.HoldBatch, Reason: "switch work"}
 	repair := node.Hold{Kind: node.HoldBatch, Reason: "DIMM"}
-	nodes := []*node.Node{heldBy(rack, repair), heldBy(repair, rack), heldBy(rack), heldBy()}
-	assert.Equal(t, rack, RoutineHold(nodes))
+	nodes := []*node.Node{heldBy(rack, repair), heldBy(repair, rack), heldBy(rack), heldBy(node.Hold{Kind: node.HoldPower})}
+	assert.Equal(t, rack, RoutineHold(nodes[:3]))
+	assert.Zero(t, RoutineHold(nodes[2:]))
 	assert.Zero(t, RoutineHold(nodes[:2]))
 }
 

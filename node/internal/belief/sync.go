@@ -126,6 +126,12 @@ func CorrectionEnded(n *node.Node) { n.SyncFails++ }
 // ResetRetries gives a node all its retries back.
 func ResetRetries(n *node.Node) { n.SyncFails = 0 }
 
+// MayBeStale reports whether a reading must not end a power failure yet. A restarted BMC may at first show a running machine as off.
+func MayBeStale(n *node.Node, sample node.RecoverySample) bool {
+	ran := n.WantedPower == node.PowerOn && n.PowerState != node.PowerOff
+	return ran && sample.NewlyOff
+}
+
 // Recover takes the first good reading after the sync has given up. The retries return with the next one that agrees.
 func Recover(env *node.Env, n *node.Node, state node.PowerState) Verdict {
 	LoggedIn(n)

@@ -15,13 +15,6 @@ func rememberRunning(n *node.Node) {
 	}
 }
 
-// HeldByPerson notes that a person has set maintenance, who may want the machine to stay off.
-func HeldByPerson(n *node.Node) {
-	if n.WantedPower == node.PowerOn {
-		n.WantedPower = ""
-	}
-}
-
 func settleWanted(old, n *node.Node) {
 	switch {
 	case !n.InUse(), n.InFlow(), asksOff(n):

@@ -58,7 +58,7 @@ func (m *Runner) BindJob(c *cobra.Command) {
 // Narrow adds field terms to the user's selector. They are checked when a node has its turn (J5).
 func (m *Runner) Narrow(terms string) { m.job.ownTerms = terms }
 
-// ReasonTerms returns the terms of --select that name a reason for maintenance; "" = it has none.
+// ReasonTerms returns the terms of --select that name a reason for maintenance, or else a fault; "" = it has none.
 func (m *Runner) ReasonTerms() string { return m.job.reasonTerms() }
 
 func (j *jobFlags) reasonTerms() string {

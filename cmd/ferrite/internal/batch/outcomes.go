@@ -63,6 +63,17 @@ func (o *outcomes) skip(reason string, names ...string) {
 	o.failed += len(names)
 }
 
+// revise replaces an outcome, node by node.
+func (o *outcomes) revise(end string, outcome func(name string) string) {
+	o.mu.Lock()
+	defer o.mu.Unlock()
+	names := o.ends[end]
+	delete(o.ends, end)
+	for _, name := range names {
+		o.ends[outcome(name)] = append(o.ends[outcome(name)], name)
+	}
+}
+
 // causeOf says why a node has not succeeded.
 func (o *outcomes) causeOf(name string) cmdutil.Cause {
 	o.mu.Lock()

@@ -41,6 +41,9 @@ type Runner struct {
 	Provision string // the provision verb that the nodes get, so that failed ones are told their next command; "" = none
 	Installer bool   // the verb boots an installer
 
+	// Revise is called when all requests have ended, and returns what has become of each node that has accepted its own; nil = as asked.
+	Revise func(context.Context) (outcome func(name string) string)
+
 	Deployed func(name string) *client.Deployed // what json and yaml add to an outcome; it and its result may be nil
 
 	Question    string // asked for any number of nodes, for a loss that no plan shows; "" = none
@@ -151,6 +154,9 @@ func (m *Runner) Run(c *cobra.Command, what string, names []string, do func(ctx 
 	meter.Finish()
 	if err != nil || m.job.detach {
 		return err
+	}
+	if m.Revise != nil && !m.job.dryRun {
+		results.revise(m.job.end, m.Revise(c.Context()))
 	}
 	return m.report(c, what, names, results)
 }

@@ -15,7 +15,6 @@ import (
 	"ferrite/cmd/ferrite/internal/batch"
 	"ferrite/cmd/ferrite/internal/cmdutil"
 	"ferrite/cmd/ferrite/internal/consent"
-	"ferrite/cmd/ferrite/internal/ui"
 	"ferrite/node"
 )
 
@@ -65,78 +64,4 @@ The exit code is 1 if any node failed.` + batch.JobHelp,
 	m.BindJob(c)
 	m.BindExpected(c)
 	return c
-}
-
-func newMaintenance(a *cmdutil.API) *cobra.Command {
-	m := &batch.Runner{API: a}
-	var reason string
-	var evenIfInUse bool
-	c := &cobra.Command{
-		Use: "maintenance on|off TARGETS...", Short: "Put nodes into maintenance, or take them out",
-		Long: `Put nodes into maintenance, or take them out. The change is complete when the command returns.
-For several nodes or a selector, "on" keeps earlier reasons. "off" names them, and fails for machines that may be in use.
-With --select maintenance_reason=REASON, "off" ends only that reason, and a node that has others stays in maintenance.` + batch.JobHelp,
-		Example: "  ferrite node maintenance on r07n09 --reason 'fan 3'\n" +
-			"  ferrite node maintenance off 'r07n[1-9]'",
-		RunE: a.Run(func(c *cobra.Command, api *client.Client, args []string) error {
-			verb, names, err := m.VerbAndNodes(c, args, []string{"off", "on"})
-			if err != nil {
-				return err
-			}
-			if verb == "off" && reason != "" {
-				return cmdutil.Usagef("--reason goes with maintenance on only")
-			}
-			if verb == "on" && evenIfInUse {
-				return cmdutil.Usagef("--even-if-in-use goes with maintenance off only")
-			}
-
-			many := len(names) > 1 || batch.Selects(c)
-			m.Notices = many
-			api = api.SelectedBy(m.ReasonTerms())
-			job := client.JobRequest{Verb: "maintenance", Target: verb}
-			if reason != "" {
-				job.Args = map[string]any{"reason": reason}
-			}
-			unset := api.UnsetMaintenanceEvenIfInUse // a user who names one node has checked its machine
-			switch {
-			case many && !evenIfInUse:
-				api = api.InBatch()
-				unset = api.UnsetMaintenance
-			case verb == "off" && (many || m.NeedsJob()):
-				job.Args = map[string]any{"even_if_in_use": true}
-			}
-
-			m.OfferJob(api, job, "maintenance "+verb)
-			err = m.Run(c, "maintenance "+verb, names, func(ctx context.Context, name string) (string, error) {
-				return "maintenance " + verb, cmdutil.Explain(m.Retry(ctx, true, func() error {
-					if verb == "on" {
-						return api.SetMaintenance(ctx, name, reason)
-					}
-					return unset(ctx, name)
-				}), a)
-			})
-
-			holdsOne := verb == "on" && !many
-			if err == nil && holdsOne {
-				ui.Warn(c.ErrOrStderr(), powerFailureWarnings(c.Context(), api, names)...)
-			}
-			return err
-		}),
-	}
-	c.Flags().StringVar(&reason, "reason", "", "why, with maintenance on")
-	c.Flags().BoolVar(&evenIfInUse, "even-if-in-use", false, "with maintenance off of several nodes: include machines that may be in use")
-	m.Bind(c)
-	m.BindJob(c)
-	return c
-}
-
-// powerFailureWarnings says what a maintenance costs a node with a power failure (P11). A node that cannot be read gets no warning.
-func powerFailureWarnings(ctx context.Context, api *client.Client, names []string) (warnings []string) {
-	for _, name := range names {
-		if n, err := api.GetNode(ctx, name); err == nil && n.Fault == node.FaultPower {
-			warnings = append(warnings, name+" has a power failure, and your maintenance makes Ferrite forget whether its machine was running. "+
-				`If it should run, use "ferrite node power on `+name+`" when its BMC is back. The power sync may undo a start at its button.`)
-		}
-	}
-	return warnings
 }

@@ -1,0 +1,70 @@
+// Copyright 2026 The Ferrite Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package node
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"ferrite/internal/errcode"
+)
+
+// RefusesInBatch returns the refusal of a request that is one of many. It may neither bring one reason too many, nor end the hold
+// "may be in use" without saying so.
+func (n *Node) RefusesInBatch(m Msg) error {
+	switch m := m.(type) {
+	case SetMaintenance:
+		if m.On && !m.Suspect {
+			return n.refusesReason(m)
+		}
+		return n.refusesEnd(m, m.Only)
+	case UpdateNode:
+		return n.refusesEnd(m, m.Only)
+	default:
+		return nil
+	}
+}
+
+func (n *Node) refusesReason(m SetMaintenance) error {
+	given := slices.DeleteFunc(n.Holds(), func(h Hold) bool { return !byPerson(h) })
+	repeats := len(withBatch(slices.Clone(given), Hold{Reason: m.Reason})) == len(given)
+	if repeats || len(given) < maxReasons {
+		return nil
+	}
+
+	quoted := make([]string, len(given))
+	for i, h := range given {
+		quoted[i] = fmt.Sprintf("%q", storedReason(h.Reason))
+	}
+	return Refuse(m.MsgName(), n, Conflict, `The node already has %d reasons for its maintenance, and takes no more. `+
+		`End one with "ferrite node maintenance off NODE --reason TEXT". They are: %s.`, len(given), strings.Join(quoted, ", "))
+}
+
+// refusesEnd spares an active node: its record shows the use, as after an adoption, so nobody can take its machine for a free one.
+func (n *Node) refusesEnd(m Msg, only *Reasons) error {
+	hidesUse := n.Suspect && n.ProvisionState != Active
+	if !EndsHoldsUnchecked(m) || !hidesUse {
+		return nil
+	}
+	if kept := n.HoldsAfter(SetMaintenance{Only: only}); indexOfHold(kept, HoldSuspect) >= 0 {
+		return nil
+	}
+
+	return Refuse(m.MsgName(), n, Conflict, "The node stays in maintenance, because its machine may be in use. Check the machine. "+
+		`Then end the maintenance of this node alone, or use "ferrite node maintenance off --even-if-in-use".`).
+		WithCode(errcode.MayBeInUse)
+}
+
+// EndsHoldsUnchecked reports whether a request ends a maintenance, and does not say that the machine has been checked.
+func EndsHoldsUnchecked(m Msg) bool {
+	switch m := m.(type) {
+	case SetMaintenance:
+		return !m.On && !m.EvenIfInUse
+	case UpdateNode:
+		return slices.Contains(m.Changed, "maintenance") && !m.Want.Maintenance
+	default:
+		return false
+	}
+}
