@@ -35,6 +35,7 @@ func (f viewpoint) facts(n *node.Node, m node.Msg) node.Facts {
 	x.Unconfirmed = f.unconfirmed(n, x.Trust)
 	x.NoGaveUpNote = f.cfg.HasFeature != nil && !f.cfg.HasFeature(clusterversion.GaveUpNotes)
 	x.KeepsAddresses = f.cfg.HasFeature == nil || f.cfg.HasFeature(clusterversion.FormerAddresses)
+	x.NotesParents = f.cfg.HasFeature == nil || f.cfg.HasFeature(clusterversion.OffWithParent)
 	if x.Shared == "" {
 		x.Unsure = f.cfg.Machines.Unsure()
 	}

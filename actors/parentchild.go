@@ -49,17 +49,12 @@ func forAll(uuids []string, work func(uuid string) error) []error {
 	return errs
 }
 
-// errParentOff ends a correction that began before its parent's power-off (P8).
-var errParentOff = errors.New("it was switched off, and the power sync does not undo that")
-
 // checkOther returns why switchOther would be refused. It switches nothing, so a refusal leaves all children running.
 func (f *Fleet) checkOther(uuid string, want node.PowerState, asker *node.Node) error {
 	n, found := f.cfg.Store.Node(uuid)
 	switch {
 	case !found || rests(n, want) || switchingTo(n, want):
 		return nil
-	case want == node.PowerOn && asker.Intent.Sync && n.MeantOff():
-		return errParentOff
 	case want == node.PowerOn: // there is only one parent
 		return nil
 	}
@@ -87,6 +82,9 @@ func switchRequest(n *node.Node, want node.PowerState, asker *node.Node) node.Se
 	return node.SetPower{Target: want, For: asker.UUID}
 }
 
+// errParentOff ends a correction that began before its parent went off (P8).
+var errParentOff = errors.New("it is not known to be on, and the power sync starts no parent for a child")
+
 // otherNodePoll is how often another node is polled while its power changes.
 const otherNodePoll = 50 * time.Millisecond
 
@@ -104,6 +102,8 @@ func (f *Fleet) switchOther(uuid string, want node.PowerState, asker *node.Node)
 				return f.ctx.Err()
 			}
 			continue
+		case want == node.PowerOn && asker.Intent.Sync:
+			return errParentOff
 		}
 		ctx, cancel := context.WithTimeout(f.ctx, f.live.Load().LockRetry+time.Minute)
 		_, refusal := f.cfg.Do(ctx, uuid, node.Meta{Rank: node.RankCommand}, switchRequest(n, want, asker))

@@ -131,10 +131,17 @@ func TestAParentChecksAllChildrenBeforeItSwitchesOne(t *testing.T) {
 
 // The correction is committed first, and finds its parent off only when it is about to begin.
 func TestAChildsCorrectionDoesNotStartAParentThatWasShutDown(t *testing.T) { // P8
+	for _, recorded := range []node.PowerState{node.PowerOff, node.PowerUnknown} {
+		correctChild(t, recorded)
+	}
+}
+
+func correctChild(t *testing.T, parent node.PowerState) {
 	bubble.Test(t, func(t *testing.T) {
 		f := newFamily(t, true)
 		f.power(f.child, node.PowerOn)
 		f.power(f.parent, node.SoftPowerOff)
+		f.writeElsewhere(f.parent, func(n *node.Node) { n.PowerState = parent })
 		f.machines["child"].set(func() { f.machines["child"].power = node.PowerOff })
 
 		f.writeElsewhere(f.child, func(n *node.Node) {

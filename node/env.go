@@ -98,6 +98,7 @@ type Facts struct {
 	RemembersTenants  bool            // has no effect; 0.7.0 has exported it
 	NoGaveUpNote      bool            // SyncSample: the cluster's version does not allow NoteGaveUp yet
 	KeepsAddresses    bool            // the cluster's version allows FormerNetworkKey
+	NotesParents      bool            // the cluster's version allows OffWithParent
 	VerifySteps       []StepSpec      // run at the end of manage from enroll
 	ChildrenOn        []string        // UUIDs of the children that are on and have their power from this node
 	RamdiskInvalid    string          // why no agent can be booted on the machine, "" = one can

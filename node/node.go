@@ -61,15 +61,18 @@ type Node struct {
 	SecureBoot           *bool
 	Health               string
 	Unproven             bool `json:",omitzero"` // S15: no login has succeeded since the node got its BMC's address; see LoggedIn
-	ConsoleEnabled       bool
-	ConsoleWanted        bool   // what the user asked for (N4); ConsoleEnabled is the actual state
-	ConsoleError         string // why its serial line could not be restored, as last_error says; "" = no attempt has failed
-	CleanStep            map[string]any
-	DeployStep           map[string]any
-	ServiceStep          map[string]any
-	RaidConfig           map[string]any
-	TargetRaidConfig     map[string]any
-	AllocationUUID       string
+
+	OffWithParent bool `json:",omitzero"` // P8: the machine went off with a parent, and has not run since; from cluster version 7 on
+
+	ConsoleEnabled   bool
+	ConsoleWanted    bool   // what the user asked for (N4); ConsoleEnabled is the actual state
+	ConsoleError     string // why its serial line could not be restored, as last_error says; "" = no attempt has failed
+	CleanStep        map[string]any
+	DeployStep       map[string]any
+	ServiceStep      map[string]any
+	RaidConfig       map[string]any
+	TargetRaidConfig map[string]any
+	AllocationUUID   string
 
 	// Times, UTC; zero = null.
 	CreatedAt            time.Time

@@ -52,8 +52,11 @@ var JobPace = Feature{Name: "letting jobs choose their pace by their work", Need
 // JobReason lets a job name the reason for maintenance that it ends. A member of 0.8.0 would end all reasons.
 var JobReason = Feature{Name: "ending one reason for maintenance in a job", Needs: V7}
 
+// OffWithParent stores that a child went off with its parent. A member of 0.8.0 would drop that at its next commit.
+var OffWithParent = Feature{Name: "remembering that a child went off with its parent", Needs: V7}
+
 // features are those that need more than the Floor.
-var features = []Feature{JobPace, JobReason}
+var features = []Feature{JobPace, JobReason, OffWithParent}
 
 // Has reports whether a cluster of this version may use a feature.
 func (v Version) Has(f Feature) bool { return v >= f.Needs }

@@ -32,8 +32,8 @@ var exceptionWords = map[belief.Reason]string{
 	belief.InAgentNetwork:       "a power on could start the system on its disk in the agent's network",
 	belief.HarmsRelative:        "switching it would harm the machine of another node",
 	belief.StartedInMaintenance: "it is in use, and was started during its maintenance",
-	belief.ParentOff:            "it has its power from a parent that was switched off",
-	belief.ParentStarted:        "it has its power from a parent that was just started",
+	belief.ParentOff:            "it has its power from a parent that is not known to be on",
+	belief.ParentStarted:        "it has its power from a parent, and has come on with it",
 }
 
 // whyBelieved explains why a machine is not forced back to the recorded state.

@@ -91,8 +91,10 @@ func TestAChildFollowsThePowerOfItsParent(t *testing.T) { // P8, P11
 		"off":                {parent: node.Node{PowerState: off}, read: off, want: "believed"},
 		"outcome unknown":    {parent: node.Node{Overdue: late(off)}, read: off, want: "believed"},
 		"after its outage":   {parent: node.Node{PowerState: off, WantedPower: on}, read: off, want: "listed"},
+		"never read":         {parent: node.Node{Maintenance: true}, read: off, want: "believed"},
 		"just started":       {parent: node.Node{PowerState: on, DriverInternalInfo: switched(time.Minute)}, read: on, want: "believed"},
-		"started long ago":   {parent: node.Node{PowerState: on, DriverInternalInfo: switched(time.Hour)}, read: on, want: "forced"},
+		"started long ago":   {parent: node.Node{PowerState: on, DriverInternalInfo: switched(time.Hour)}, read: on, want: "believed"},
+		"never switched":     {parent: node.Node{PowerState: on}, read: on, want: "forced"},
 		"started before the child's power-off": {
 			parent: node.Node{PowerState: on, DriverInternalInfo: switched(time.Minute)}, own: switched(time.Second), read: on, want: "forced",
 		},
@@ -102,7 +104,7 @@ func TestAChildFollowsThePowerOfItsParent(t *testing.T) { // P8, P11
 		r.env.Facts.Kin = onlyParent{&c.parent}
 		r.n.PowerState, r.n.DriverInternalInfo = map[node.PowerState]node.PowerState{on: off, off: on}[c.read], c.own
 
-		r.send(node.SyncSample{Rev: r.n.Rev, State: c.read})
+		r.send(node.SyncSample{Rev: r.n.Rev, State: c.read, AfterGap: true})
 
 		got := "waits"
 		switch {
@@ -115,5 +117,64 @@ func TestAChildFollowsThePowerOfItsParent(t *testing.T) { // P8, P11
 		}
 		require.Equal(t, c.want, got, name)
 		require.Zero(t, r.n.SyncFails, name)
+	}
+}
+
+// runningChild returns an active child whose parent is off without a command of Ferrite.
+func runningChild(t *testing.T) *replay {
+	r := installed(t, node.Active)
+	r.env.Facts.NotesParents = true
+	r.env.Facts.Kin = onlyParent{&node.Node{UUID: "parent", PowerState: node.PowerOff}}
+	r.n.ParentNode = "parent"
+	r.n.PowerState = node.PowerOn
+	return r
+}
+
+func TestAChildThatWentOffWithItsParentIsBelievedOnce(t *testing.T) { // P8
+	r := runningChild(t)
+	r.send(node.SyncSample{Rev: r.n.Rev, State: node.PowerOff})
+	r.env.Now = r.env.Now.Add(30 * 24 * time.Hour)
+	r.send(node.SyncSample{Rev: r.n.Rev, State: node.PowerOff})
+	off := r.n
+
+	r.send(node.SyncSample{Rev: r.n.Rev, State: node.PowerOn})
+	require.Equal(t, node.PowerOn, r.n.PowerState)
+	require.False(t, r.n.OffWithParent)
+
+	r.n = off
+	r.send(node.SetPower{Target: node.PowerOff})
+	r.send(node.Done{Op: r.n.Intent.ID, Count: r.n.Intent.Count})
+	r.send(node.SyncSample{Rev: r.n.Rev, State: node.PowerOn})
+	require.Equal(t, node.PowerOff, r.n.TargetPowerState, "its own power-off counts")
+}
+
+func TestAChildWhoseBMCIsSilentAfterItsParentsShutdownHasNotStayedOff(t *testing.T) { // P11
+	r := runningChild(t)
+	for r.n.Fault == "" {
+		r.send(node.SyncSample{Rev: r.n.Rev, Failed: true, Err: "no answer"})
+	}
+	r.send(node.RecoverySample{Rev: r.n.Rev, State: node.PowerOff})
+	require.False(t, r.n.StayedOff())
+
+	r.send(node.SyncSample{Rev: r.n.Rev, State: node.PowerOn})
+	require.Equal(t, node.PowerOn, r.n.PowerState)
+}
+
+// onlyChild is the kin of a node with one child.
+type onlyChild struct {
+	onlyParent
+	child *node.Node
+}
+
+func (k onlyChild) Children(*node.Node) []*node.Node { return []*node.Node{k.child} }
+
+func TestAParentsCorrectionCutsNoChildInMaintenance(t *testing.T) { // P9
+	for _, held := range []bool{false, true} {
+		r := installed(t, node.Manageable)
+		r.n.PowerState = node.PowerOff
+		r.env.Facts.Kin = onlyChild{child: &node.Node{UUID: "child", ParentNode: r.n.UUID, Maintenance: held}}
+
+		r.send(node.SyncSample{Rev: r.n.Rev, State: node.PowerOn})
+		require.Equal(t, held, r.n.TargetPowerState == "")
 	}
 }

@@ -10,17 +10,13 @@ import "ferrite/node"
 
 // followParent judges a difference that the power of an ancestor explains.
 func (r *reading) followParent() (verdict Verdict, found bool) {
-	kin := r.env.Facts.Kin
-	if kin == nil {
-		return Verdict{}, false
-	}
-
-	for _, parent := range node.Feeders(kin, r.n) {
+	for _, parent := range r.feeders() {
 		switch {
 		case parent.TargetPowerState != "" || owesStart(r.env, parent): // a later reading decides
 			return Verdict{Action: Note}, true
-		case r.State == node.PowerOff && parent.MeantOff():
-			return r.offWith(parent), true
+		case r.State == node.PowerOff && parent.PowerState != node.PowerOn:
+			r.offWith(parent)
+			return r.believe(ParentOff), true
 		case r.State == node.PowerOn && r.startedWith(parent):
 			return r.believe(ParentStarted), true
 		}
@@ -28,18 +24,41 @@ func (r *reading) followParent() (verdict Verdict, found bool) {
 	return Verdict{}, false
 }
 
-// offWith believes the child, and remembers it if nobody has asked for that (P11).
-func (r *reading) offWith(parent *node.Node) Verdict {
-	lostInOutage := r.AfterGap || parent.WantedPower == node.PowerOn
-	if lostInOutage {
-		rememberRunning(r.n)
+func (r *reading) feeders() []*node.Node {
+	if kin := r.env.Facts.Kin; kin != nil {
+		return node.Feeders(kin, r.n)
 	}
-	return r.believe(ParentOff)
+	return nil
 }
 
-// startedWith reports whether the parent was started a short while ago, and the child has had no command since.
+// offWith notes that the child has lost its power with a parent. It counts as having stayed off only if the parent does (P11).
+func (r *reading) offWith(parent *node.Node) {
+	r.n.OffWithParent = r.env.Facts.NotesParents
+	if parent.WantedPower == node.PowerOn {
+		rememberRunning(r.n)
+	}
+}
+
+// lose runs before the sync gives up on a machine. The BMC of a child may be silent for as long as its parent is off.
+func (r *reading) lose() {
+	for _, parent := range r.feeders() {
+		if parent.MeantOff() {
+			r.offWith(parent)
+			return
+		}
+	}
+	rememberRunning(r.n)
+}
+
+// startedWith reports whether the child went off with a parent, or has had no command since that parent's last one.
 func (r *reading) startedWith(parent *node.Node) bool {
-	started := parent.SwitchedAt()
-	isRecent := r.env.Since(started) < r.env.Policy.SoftTimeout
-	return parent.PowerState == node.PowerOn && isRecent && started.After(r.n.SwitchedAt())
+	return r.n.OffWithParent || parent.SwitchedAt().After(r.n.SwitchedAt())
+}
+
+// settleOffWithParent forgets that once the child runs, or gets a request of its own.
+func settleOffWithParent(n *node.Node) {
+	hasRequest := n.TargetPowerState != "" || n.InFlow()
+	if hasRequest || n.PowerState == node.PowerOn {
+		n.OffWithParent = false
+	}
 }

@@ -15,6 +15,7 @@ func Settle(facts *node.Facts, old, n *node.Node) {
 	n.Doubted = n.Doubted && n.Unread
 	settleUnwatched(facts, old, n)
 	settleWanted(old, n)
+	settleOffWithParent(n)
 }
 
 // Clear empties the fields of this package.
@@ -27,14 +28,17 @@ func Clear(n *node.Node) {
 	n.Doubted = false
 	n.Unproven = false
 	n.Unwatched = false
+	n.OffWithParent = false
 }
 
 // Same reports whether two versions of a node agree in those fields.
 func Same(a, b *node.Node) bool {
 	sameCommands := sameOverdue(a.Overdue, b.Overdue) && a.MayGoOffTill.Equal(b.MayGoOffTill)
 	sameAge := a.Unread == b.Unread && a.Doubted == b.Doubted && a.Unwatched == b.Unwatched
-	sameRest := a.SyncFails == b.SyncFails && a.WantedPower == b.WantedPower && a.Unproven == b.Unproven
-	return sameCommands && sameAge && sameRest
+	sameOutage := a.WantedPower == b.WantedPower && a.OffWithParent == b.OffWithParent
+	sameRest := a.SyncFails == b.SyncFails && a.Unproven == b.Unproven
+	samePast := sameCommands && sameOutage
+	return samePast && sameAge && sameRest
 }
 
 func sameOverdue(a, b *node.Overdue) bool {

@@ -88,7 +88,7 @@ func (r *reading) count() Verdict {
 
 // giveUp records what the BMC has said, which after a failure is nothing.
 func (r *reading) giveUp() Verdict {
-	rememberRunning(r.n)
+	r.lose()
 
 	r.n.SyncFails++
 	r.n.PowerState = r.State
