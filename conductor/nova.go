@@ -32,6 +32,7 @@ func (c *Conductor) callback(ctx context.Context) error {
 		return err
 	}
 	c.nova = caller
+	backlog.Accepted = func() uint64 { return caller.Stats().Sent }
 	worker := notify.New(notify.Config{
 		Feed: feed{c.store, novaCursor}, Bus: caller, Takes: nova.Takes, Logger: c.log, Cluster: c.identity,
 		Receiver: "Nova",

@@ -63,7 +63,11 @@ func (b bounded) RoundTrip(q *http.Request) (*http.Response, error) {
 	return r, err
 }
 
-var errLate = errors.New("no answer came in time")
+// lateError is a timeout, and says so as the errors of package net do.
+type lateError struct{}
+
+func (lateError) Error() string { return "no answer came in time" }
+func (lateError) Timeout() bool { return true }
 
 // cause shortens an error of net/http, whose method and URL an Error has already.
 func cause(err error) error {
@@ -71,7 +75,7 @@ func cause(err error) error {
 		err = u.Err
 	}
 	if errors.Is(err, context.DeadlineExceeded) {
-		return errLate
+		return lateError{}
 	}
 	return err
 }

@@ -54,6 +54,9 @@ func (c *Caller) postpone(ctx context.Context, batch []waiting) error {
 // CatchUp sends the present power states of the nodes in Config.Backlog, until ctx ends. The error is nil.
 func (c *Caller) CatchUp(ctx context.Context) error {
 	for ctxtime.Sleep(ctx, catchUpPause) {
+		if err := c.abandoned.requeue(ctx, c.cfg.Backlog); err != nil {
+			c.log.Debug("power updates that have timed out are repeated later", "error", err)
+		}
 		c.drain(ctx)
 	}
 	return nil

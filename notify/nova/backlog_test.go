@@ -7,6 +7,7 @@ import (
 	"context"
 	"net/http"
 	"slices"
+	"sync/atomic"
 	"testing"
 
 	"github.com/stretchr/testify/assert"
@@ -18,19 +19,19 @@ import (
 // loneBacklog is the Backlog of a site with one node.
 type loneBacklog struct {
 	node  node.Node
-	waits bool
+	waits atomic.Bool
 }
 
-func (b *loneBacklog) Empty() bool { return !b.waits }
+func (b *loneBacklog) Empty() bool { return !b.waits.Load() }
 
 func (b *loneBacklog) Add(_ context.Context, nodes []string) error {
-	b.waits = slices.Contains(nodes, "n1")
+	b.waits.Store(slices.Contains(nodes, "n1"))
 	return nil
 }
 
 func (b *loneBacklog) Take(_ context.Context, _ int, send func([]*node.Node) error) error {
 	err := send([]*node.Node{&b.node})
-	b.waits = err != nil
+	b.waits.Store(err != nil)
 	return err
 }
 
@@ -67,7 +68,9 @@ func TestAfterAnOutageNovaGetsThePresentState(t *testing.T) {
 func TestAnUpdatePassesTheBacklogOfOthers(t *testing.T) {
 	o := newOpenStack(t)
 	c := caller(t, o.open())
-	c.cfg.Backlog = &loneBacklog{waits: true}
+	backlog := &loneBacklog{}
+	backlog.waits.Store(true)
+	c.cfg.Backlog = backlog
 	c.cfg.InBacklog = func(node string) bool { return node != "n1" }
 
 	say(t, c, "s1 POWER_ON")

@@ -20,7 +20,10 @@ import (
 	"ferrite/openstack"
 )
 
-const tries = 3 // of a request, without a Backlog
+const (
+	tries    = 3 // of a request, without a Backlog
+	patience = 3 // batches that may fail in a row before new updates go straight to the Backlog
+)
 
 // Caller is the Bus that leads to Nova. Publish collects, Confirm sends.
 type Caller struct {
@@ -32,6 +35,9 @@ type Caller struct {
 	stats Stats
 
 	awaySince atomic.Pointer[time.Time] // nil = no update waits after a failure
+	postponed atomic.Int32              // batches that have failed since Nova last answered
+	lockout   lockout
+	abandoned abandoned
 }
 
 var _ notify.Bus = (*Caller)(nil)
@@ -94,8 +100,9 @@ func (c *Caller) Publish(_ context.Context, p notify.Packet) (taken bool, err er
 // then nothing counts as sent.
 func (c *Caller) Confirm(ctx context.Context) error {
 	var direct, behind []waiting
+	inTrouble := c.postponed.Load() >= patience // the backlog sets the pace then
 	for _, w := range c.batch {
-		if c.waits(w.node) { // two requests for one instance could overtake each other
+		if inTrouble || c.waits(w.node) { // two requests for one instance could overtake each other
 			behind = append(behind, w)
 		} else {
 			direct = append(direct, w)
@@ -113,6 +120,7 @@ func (c *Caller) Confirm(ctx context.Context) error {
 	case ctx.Err() != nil:
 		return ctx.Err()
 	case c.cfg.Backlog != nil:
+		c.postponed.Add(1)
 		return c.postpone(ctx, batch)
 	default:
 		c.lost(batch, err)
@@ -143,8 +151,13 @@ func (c *Caller) deliver(ctx context.Context, batch []waiting) error {
 
 // try makes one request, and counts its outcome. It returns nil once Nova has taken the batch or refused it for good.
 func (c *Caller) try(ctx context.Context, batch []waiting) error {
+	if err := c.lockout.check(); err != nil {
+		return err
+	}
+
 	told, err := c.tell(ctx, batch)
 	if err == nil {
+		c.answered()
 		c.heard(batch, told)
 		return nil
 	}
@@ -153,15 +166,29 @@ func (c *Caller) try(ctx context.Context, batch []waiting) error {
 	}
 
 	c.count(func(s *Stats) { s.Failed++ })
-	if refusedByNova(err) {
+	switch {
+	case refusedByNova(err):
+		c.answered()
 		c.lost(batch, err)
 		return nil
+	case c.cfg.Backlog == nil: // nothing is tried for long, or sent later
+	case refusedByKeystone(err):
+		c.log.Warn("Keystone refused the sign-in for Nova: correct the account in [nova] and restart, or unlock it",
+			"next_try_in", c.lockout.refused(err), "error", err)
+	case timedOut(err):
+		c.abandoned.note(batch)
 	}
 
 	if c.awaySince.CompareAndSwap(nil, new(time.Now())) {
 		c.log.Warn("power updates wait until Nova answers", "error", err)
 	}
 	return err
+}
+
+// answered lets new updates go to Nova at once again.
+func (c *Caller) answered() {
+	c.postponed.Store(0)
+	c.lockout.accepted()
 }
 
 // caughtUp ends an outage. One answer does not, because Nova may fail only for the instances of one cell.

@@ -28,6 +28,7 @@
 // # Failure
 //
 // Nothing here can fail or slow down an operation. The nodes of a failed request enter the Backlog, from which CatchUp
-// sends their present states. Updates of other nodes pass them. Only an event that Nova itself refuses (an unknown instance)
+// sends their present states. Updates of other nodes pass them, unless Nova fails for all. The nodes of a request that has
+// timed out enter it once more after a few minutes. Only an event that Nova itself refuses (an unknown instance)
 // is logged, counted and dropped. After a crash a change may be reported twice, which is harmless.
 package nova

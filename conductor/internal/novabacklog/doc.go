@@ -7,12 +7,13 @@
 //
 //	set := &novabacklog.Set{Store: store}
 //	caller, err := nova.New(nova.Config{Account: account, Backlog: set, InBacklog: set.Has})
+//	set.Accepted = func() uint64 { return caller.Stats().Sent }
 //
 // A node has at most one record. Unlike the outbox, the set therefore needs no limit of age or size.
 //
 // # Concurrency
 //
-// Only one Take may run at a time. A Set remembers only which nodes have failed, so the next leader continues by trying them all.
+// Only one Take may run at a time. A Set remembers only which nodes have failed and its pace, so the next leader continues by trying them all.
 //
 // # Failure
 //

@@ -16,7 +16,8 @@ import (
 
 // Set implements nova.Backlog.
 type Set struct {
-	Store persistence.Store
+	Store    persistence.Store
+	Accepted func() uint64 // counts the updates that Nova has accepted, also those that never waited; only Take needs it
 
 	turns turns // owned by Take
 }
@@ -51,25 +52,42 @@ func (s *Set) Add(ctx context.Context, nodes []string) error {
 	return err
 }
 
-// Take sends the nodes whose turn it is, and removes those that were sent. Each goes by itself, because Nova fails a whole request
-// for one instance whose cell is down. Take fails if none was sent and no untried one is left.
+// Take sends the nodes whose turn it is, and removes those that were sent. It fails if none was.
 func (s *Set) Take(ctx context.Context, limit int, send func([]*node.Node) error) error {
-	taken, untriedLeft := s.turns.next(s.records(), limit)
-
-	errs := make([]error, len(taken))
-	var sending sync.WaitGroup
-	for i, r := range taken {
-		if n, exists := s.Store.Node(strings.TrimPrefix(r.ID, persistence.NovaBacklogPrefix)); exists {
-			sending.Go(func() { errs[i] = send([]*node.Node{n}) })
-		}
-	}
-	sending.Wait()
+	taken := s.turns.next(s.records(), limit, s.Accepted())
+	errs := s.sendAll(taken, send)
 
 	sent := s.turns.note(taken, errs)
-	if len(sent) == 0 && len(errs) > 0 && !untriedLeft {
+	if len(sent) == 0 && len(errs) > 0 {
 		return errs[0]
 	}
 	return s.remove(ctx, sent)
+}
+
+// sendAll returns the outcome of each record. If their common request fails, each goes by itself, because Nova fails a whole request for
+// one instance whose cell is down.
+func (s *Set) sendAll(taken []persistence.Record, send func([]*node.Node) error) []error {
+	errs := make([]error, len(taken))
+	if len(taken) > 1 && send(s.nodes(taken...)) == nil {
+		return errs
+	}
+
+	var sending sync.WaitGroup
+	for i, r := range taken {
+		sending.Go(func() { errs[i] = send(s.nodes(r)) })
+	}
+	sending.Wait()
+	return errs
+}
+
+// nodes returns those that still exist.
+func (s *Set) nodes(records ...persistence.Record) (nodes []*node.Node) {
+	for _, r := range records {
+		if n, exists := s.Store.Node(strings.TrimPrefix(r.ID, persistence.NovaBacklogPrefix)); exists {
+			nodes = append(nodes, n)
+		}
+	}
+	return nodes
 }
 
 // remove deletes the records that have not been written again.

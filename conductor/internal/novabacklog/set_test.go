@@ -4,10 +4,12 @@
 package novabacklog
 
 import (
+	"errors"
 	"fmt"
 	"io"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -25,25 +27,28 @@ type everyNode struct{ persistence.Store }
 
 func (everyNode) Node(uuid string) (*node.Node, bool) { return &node.Node{UUID: uuid}, true }
 
-func newSet(t *testing.T) *Set {
+func newSet(t *testing.T, nova *cells) *Set {
 	store := memory.New(memory.Options{})
 	t.Cleanup(func() { store.Close() })
-	return &Set{Store: everyNode{store}}
+	return &Set{Store: everyNode{store}, Accepted: nova.accepted.Load}
 }
 
 func TestANodeWaitsUntilItsLastChangeIsSent(t *testing.T) {
-	ctx, s := t.Context(), newSet(t)
+	nova := &cells{down: "none"}
+	ctx, s := t.Context(), newSet(t, nova)
 	require.NoError(t, s.Add(ctx, []string{"a", "b", "a"}))
 	require.ErrorIs(t, s.Take(ctx, 9, func([]*node.Node) error { return io.EOF }), io.EOF)
 	assert.Equal(t, 2, s.Len())
 
-	s = &Set{Store: s.Store}
-	require.NoError(t, s.Take(ctx, 9, func([]*node.Node) error { return s.Add(ctx, []string{"a"}) }))
+	s = &Set{Store: s.Store, Accepted: s.Accepted}
+	for range 2 {
+		require.NoError(t, s.Take(ctx, 9, func(nodes []*node.Node) error { return errors.Join(nova.send(nodes), s.Add(ctx, []string{"a"})) }))
+	}
 	assert.True(t, s.Has("a"), "it has changed again during the request")
 	assert.False(t, s.Has("b"))
 	assert.False(t, s.Empty())
 
-	require.NoError(t, s.Take(ctx, 9, func([]*node.Node) error { return nil }))
+	require.NoError(t, s.Take(ctx, 9, nova.send))
 	assert.True(t, s.Empty())
 }
 
@@ -51,31 +56,35 @@ func TestANodeWaitsUntilItsLastChangeIsSent(t *testing.T) {
 type cells struct {
 	mu       sync.Mutex
 	down     string
+	lucky    int // each such request succeeds anyway; 0 = none does
 	requests int
+	accepted atomic.Uint64
 }
 
 func (c *cells) send(nodes []*node.Node) error {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	c.requests++
+	isLucky := c.lucky > 0 && c.requests%c.lucky == 0
 	for _, n := range nodes {
-		if strings.HasPrefix(n.UUID, c.down) {
+		if strings.HasPrefix(n.UUID, c.down) && !isLucky {
 			return io.EOF
 		}
 	}
+	c.accepted.Add(uint64(len(nodes)))
 	return nil
 }
 
 // drain pauses as a Caller does, takes up to the first error, and returns the number of requests.
 func (c *cells) drain(t *testing.T, s *Set) int {
 	time.Sleep(2 * time.Second)
-	c.requests = 0
+	before := c.requests
 	for !s.Empty() {
 		if s.Take(t.Context(), 32, c.send) != nil {
 			break
 		}
 	}
-	return c.requests
+	return c.requests - before
 }
 
 func add(t *testing.T, s *Set, cell string, count int) {
@@ -84,35 +93,93 @@ func add(t *testing.T, s *Set, cell string, count int) {
 	}
 }
 
-func TestFailingNodesHoldUpNoOthers(t *testing.T) {
+func TestANovaInTroubleGetsFewRequests(t *testing.T) { // N3
+	for _, lucky := range []int{0, 20} {
+		synctest.Test(t, func(t *testing.T) {
+			nova := &cells{lucky: lucky}
+			s := newSet(t, nova)
+			for range 2 { // the second outage begins as gently as the first
+				nova.down, nova.requests = "", 0
+				add(t, s, "a", 300)
+				for range 30 {
+					nova.drain(t, s)
+				}
+				assert.LessOrEqual(t, nova.requests, 30+lucky/2)
+
+				nova.down = "none"
+				assert.LessOrEqual(t, nova.drain(t, s), 14)
+				assert.True(t, s.Empty())
+			}
+		})
+	}
+}
+
+func TestOneFailingNodeHoldsUpNoOthers(t *testing.T) { // N3
+	for _, later := range []int{0, 1, 2, 150, 299} {
+		synctest.Test(t, func(t *testing.T) {
+			nova := &cells{down: "a"}
+			s := newSet(t, nova)
+			add(t, s, "b", 299-later)
+			add(t, s, "a", 1)
+			add(t, s, "c", later)
+
+			nova.drain(t, s)
+			if later == 0 { // it came first and alone, like the start of an outage
+				nova.drain(t, s)
+			}
+			assert.Equal(t, 1, s.Len(), "before %d others", later)
+			assert.Equal(t, 1, nova.drain(t, s))
+		})
+	}
+}
+
+func TestNewUpdatesPassAFailingCell(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		s, nova := newSet(t), &cells{down: "a"}
+		nova := &cells{down: "a"}
+		s := newSet(t, nova)
 		for range 2 { // with the failing ones, and after them
 			add(t, s, "a", 100)
 			add(t, s, "b", 4)
 			nova.drain(t, s)
 			assert.Equal(t, 100, s.Len())
 		}
-		assert.Equal(t, 1, nova.drain(t, s), "the others rest")
+		assert.Equal(t, 1, nova.drain(t, s))
 
 		nova.down = "none"
-		assert.Equal(t, 100, nova.drain(t, s), "one success ends all rests")
+		nova.drain(t, s)
 		assert.True(t, s.Empty())
+	})
+}
+
+func TestUpdatesThatPassTheBacklogSpeedItUp(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		nova := &cells{down: "a"}
+		s := newSet(t, nova)
+		add(t, s, "b", 4)
+		add(t, s, "a", 100)
+		for range 5 {
+			nova.drain(t, s)
+			nova.accepted.Add(16)
+		}
+		assert.Equal(t, 100, s.Len())
 	})
 }
 
 func TestNovaReturnsWithoutOneCell(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		s, nova := newSet(t), &cells{down: ""}
+		nova := &cells{down: ""}
+		s := newSet(t, nova)
 		add(t, s, "a", 200)
 		nova.drain(t, s)
 		add(t, s, "b", 4)
 		nova.drain(t, s)
 
 		nova.down = "a"
-		for end := time.Now().Add(rest + 15*time.Second); time.Now().Before(end); {
+		nova.drain(t, s)
+		assert.Equal(t, 201, s.Len(), "the untried ones go first")
+		for range 200 {
 			nova.drain(t, s)
 		}
-		assert.Equal(t, 200, s.Len())
+		assert.Equal(t, 200, s.Len(), "each node gets its turn")
 	})
 }

@@ -4,38 +4,41 @@
 package novabacklog
 
 import (
+	"cmp"
 	"slices"
 	"time"
 
 	"ferrite/persistence"
 )
 
-// rest is how long a node is passed over after a failure, so that a Nova in trouble gets few requests.
-const rest = 30 * time.Second
-
-// turns decides which nodes are sent next, so that those for which Nova fails hold up no others.
+// turns decides which nodes are sent next. Each update that Nova accepts earns two places in the next turn. So a Nova in trouble gets one
+// node at a time, and the nodes for which it fails do not stop the others.
 type turns struct {
-	failed    map[string]time.Time // when a node was last tried, by its record's id; an untried one has no entry
-	recovered time.Time            // when a node that had failed was last sent; that ends all rests
+	failed     map[string]time.Time // when a node was last tried, by its record's id; an untried one has no entry
+	accepted   uint64               // Set.Accepted at the last turn
+	unfinished bool                 // that turn left nodes out; if not, what Nova has accepted since may predate a new outage
 }
 
-// next chooses the untried nodes, and then those that have rested longest. If all rest, it chooses one, to notice Nova's return.
-func (t *turns) next(all []persistence.Record, limit int) (taken []persistence.Record, untriedLeft bool) {
-	failed, due := map[string]time.Time{}, 0
+// next chooses the untried nodes, the newest first, and then those that were tried longest ago.
+func (t *turns) next(all []persistence.Record, limit int, accepted uint64) []persistence.Record {
+	failed := map[string]time.Time{}
 	for _, r := range all {
-		at, tried := t.failed[r.ID]
-		if tried {
+		if at, tried := t.failed[r.ID]; tried {
 			failed[r.ID] = at
-		}
-		if at.Before(t.recovered) || time.Since(at) >= rest {
-			due++
 		}
 	}
 	t.failed = failed // without the nodes that have left
 
-	slices.SortFunc(all, func(a, b persistence.Record) int { return failed[a.ID].Compare(failed[b.ID]) })
-	count := min(max(due, 1), limit, len(all))
-	return all[:count], len(all)-len(failed) > count
+	slices.SortFunc(all, func(a, b persistence.Record) int {
+		return cmp.Or(failed[a.ID].Compare(failed[b.ID]), cmp.Compare(b.Rev, a.Rev))
+	})
+
+	places := 1
+	if t.unfinished && accepted > t.accepted {
+		places = min(2*int(accepted-t.accepted), limit)
+	}
+	t.accepted, t.unfinished = accepted, places < len(all)
+	return all[:min(places, len(all))]
 }
 
 // note takes the outcome of each node, and returns those that were sent.
@@ -47,9 +50,6 @@ func (t *turns) note(taken []persistence.Record, errs []error) (sent []persisten
 			continue
 		}
 
-		if _, hadFailed := t.failed[r.ID]; hadFailed {
-			t.recovered = now
-		}
 		delete(t.failed, r.ID)
 		sent = append(sent, r)
 	}
