@@ -15,7 +15,7 @@ import (
 	"ferrite/deploy/configdrive"
 )
 
-// ParseKeys returns the lines of a file like authorized_keys. It refuses any that sshd would ignore.
+// ParseKeys returns the lines of a file like authorized_keys. It refuses any that no sshd could read.
 func ParseKeys(text string) (keys []string, _ error) {
 	switch {
 	case strings.Contains(text, "PRIVATE KEY--") || strings.Contains(text, "PuTTY-User-Key-File"):
@@ -27,7 +27,7 @@ func ParseKeys(text string) (keys []string, _ error) {
 		if line = strings.TrimSpace(line); line == "" || line[0] == '#' {
 			continue
 		}
-		key, comment, options, _, err := ssh.ParseAuthorizedKey([]byte(line))
+		key, comment, options, err := parseKeyLine(line)
 		joined := strings.Contains(comment, " AAAA") // files without a final line break
 		strayPrefix := len(options) > 0 && !keyOption.MatchString(options[0])
 		unreadable := err != nil || !strings.Contains(line, key.Type())
@@ -53,9 +53,9 @@ func (q Request) checkLogin(keys []string) (warnings []string, _ error) {
 	const certificate = `is a certificate, which sshd does not accept in authorized_keys: give the public key, whose file name has no "-cert"`
 	certificates := 0
 	for i, line := range keys {
-		key, _, _, _, _ := ssh.ParseAuthorizedKey([]byte(line)) // ParseKeys has read it
+		key, _, _, _ := parseKeyLine(line) // ParseKeys has read it
 		why := weakness(key)
-		if _, signed := key.(*ssh.Certificate); signed {
+		if isCertificate(key) {
 			certificates, why = certificates+1, certificate
 		}
 		if why != "" {
@@ -76,6 +76,9 @@ func weakness(key ssh.PublicKey) string {
 	const advice = `: make a new one with "ssh-keygen -t ed25519"`
 	if key.Type() == "ssh-dss" {
 		return "is a DSA key, which sshd has refused by default since OpenSSH 7" + advice
+	}
+	if _, isUnknown := key.(unknownKey); isUnknown {
+		return fmt.Sprintf("has the unknown type %.64q: check that the image's sshd accepts it", key.Type())
 	}
 	if plain, ok := key.(ssh.CryptoPublicKey); ok {
 		if public, ok := plain.CryptoPublicKey().(*rsa.PublicKey); ok && public.N.BitLen() < shortestRSA {

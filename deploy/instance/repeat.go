@@ -71,7 +71,7 @@ func digestOf(value any) string {
 // withoutComments reduces the lines of [ParseKeys] to what gives access: the options and the key.
 func withoutComments(keys []string) (bare []string) {
 	for _, line := range keys {
-		key, _, options, _, _ := ssh.ParseAuthorizedKey([]byte(line)) // ParseKeys has read it
+		key, _, options, _ := parseKeyLine(line) // ParseKeys has read it
 		bare = append(bare, strings.TrimSpace(strings.Join(options, ",")+" "+string(ssh.MarshalAuthorizedKey(key))))
 	}
 	slices.Sort(bare)
