@@ -19,6 +19,9 @@ import (
 const (
 	sshName     = "redfish-ssh"
 	maxHostKeys = 6 // that one opening asks for
+
+	maybeDSA = "The BMC also offers a DSA key, which Ferrite cannot check since 0.8.0. If that is the remembered one, " +
+		"confirm the new fingerprint on the BMC, and run the same command"
 )
 
 var errOtherHostKey = errors.New("the BMC's SSH host key has changed")
@@ -74,6 +77,8 @@ func openSSH(m *machine, p bmc.Permit, sink bmc.LineSink, force bool) (bmc.Line,
 		switch {
 		case errors.Is(err, errOtherHostKey):
 			changed = cmp.Or(changed, err)
+		case errors.Is(err, sshline.ErrDSA) && changed != nil:
+			return nil, fmt.Errorf("%w. %s", changed, maybeDSA)
 		case errors.Is(err, sshline.ErrNoOtherKey):
 			return nil, cmp.Or(changed, err)
 		default:

@@ -19,7 +19,8 @@ const (
 	quietTime = 2 * time.Second  // without output after a prompt, until the line ends
 
 	leftConsole = "the BMC has left the console for its own shell"
-	howToType   = "to type, describe the shell in redfish.ssh_shells_file, or use the console interface ipmitool-socat"
+	howToType   = "to type, use the console interface ipmitool-socat, or, if the login shows a shell with a prompt, " +
+		"describe that in redfish.ssh_shells_file"
 )
 
 var errWatchOnly = errors.New("this console can only be watched")

@@ -22,6 +22,9 @@ var (
 	ErrRefused = errors.New("the BMC has refused the login over SSH")
 	// ErrNoOtherKey says that the server has shown no host key of a type that is still to be tried.
 	ErrNoOtherKey = errors.New("the BMC has no other SSH host key")
+	// ErrDSA says that the server's only key, or the only one that is still to be tried, is of the type DSA.
+	ErrDSA = errors.New("the BMC's only SSH host key is a DSA key, which Ferrite cannot check since 0.8.0: " +
+		"update the BMC or give it another key, or use the console interface ipmitool-socat")
 	// ErrHungUp says that the password was sent, and the connection has ended without an answer.
 	ErrHungUp = errors.New("the BMC has hung up during the login over SSH")
 )
@@ -92,6 +95,8 @@ func Login(
 		return nil, ErrHungUp
 	case offered:
 		return nil, ErrRefused
+	case leavesOnlyDSA(err):
+		return nil, ErrDSA
 	case len(*tried) > 0 && hostKey == "":
 		return nil, ErrNoOtherKey
 	default:
@@ -100,6 +105,12 @@ func Login(
 
 	go decline(channels, requests)
 	return &Line{conn: client, wire: w}, admitOnce() // a server may ask for no password
+}
+
+// leavesOnlyDSA reports whether the handshake has failed for want of a common type of host key, and the server offers DSA.
+func leavesOnlyDSA(err error) bool {
+	mismatch, ok := errors.AsType[*ssh.AlgorithmNegotiationError](err)
+	return ok && slices.Contains(mismatch.RequestedAlgorithms, "ssh-dss")
 }
 
 // wire notes a broken connection, which the library reports like the orderly end of a session.
