@@ -284,6 +284,7 @@ type Driver struct {
 	Identifier Identifier        // of the power interface
 	Nameplate  Nameplate         // likewise
 	Inventory  FirmwareInventory // likewise
+	Password   Password          // likewise
 
 	// Validate checks driver_info without talking to the BMC; nil = any will do. The error is *node.Error of kind Invalid.
 	Validate func(n *node.Node) error
