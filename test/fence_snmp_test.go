@@ -74,20 +74,24 @@ func newSNMPPDU(t *testing.T, model snmpModel) *snmpPDU {
 	go func() {
 		packet := make([]byte, 1500)
 		for n, from, err := conn.ReadFrom(packet); err == nil; n, from, err = conn.ReadFrom(packet) {
-			conn.WriteTo(p.answer(t, packet[:n]), from)
+			if answer, err := p.answer(packet[:n]); assert.NoError(t, err) {
+				conn.WriteTo(answer, from)
+			}
 		}
 	}()
 	return p
 }
 
-func (p *snmpPDU) answer(t *testing.T, packet []byte) []byte {
+func (p *snmpPDU) answer(packet []byte) ([]byte, error) {
 	const getNext, noSuchName = 1, 2
 	var message snmpMessage
 	var body snmpBody
-	_, err := asn1.Unmarshal(packet, &message)
-	assert.NoError(t, err)
-	_, err = asn1.UnmarshalWithParams(message.Body.FullBytes, &body, fmt.Sprint("tag:", message.Body.Tag))
-	assert.NoError(t, err)
+	if _, err := asn1.Unmarshal(packet, &message); err != nil {
+		return nil, err
+	}
+	if _, err := asn1.UnmarshalWithParams(message.Body.FullBytes, &body, fmt.Sprint("tag:", message.Body.Tag)); err != nil {
+		return nil, err
+	}
 
 	v := &body.Values[0]
 	v.Value = p.access(*v)
@@ -95,11 +99,12 @@ func (p *snmpPDU) answer(t *testing.T, packet []byte) []byte {
 		body.Error, body.Index, v.Value = noSuchName, 1, asn1.NullRawValue
 	}
 
-	message.Body.FullBytes, err = asn1.MarshalWithParams(body, "tag:2")
-	assert.NoError(t, err)
-	packet, err = asn1.Marshal(message)
-	assert.NoError(t, err)
-	return packet
+	response, err := asn1.MarshalWithParams(body, "tag:2")
+	if err != nil {
+		return nil, err
+	}
+	message.Body.FullBytes = response
+	return asn1.Marshal(message)
 }
 
 // access reads an OID, or writes it if it comes with a value. It returns nil for an unknown one.

@@ -68,7 +68,7 @@ func TestKeysOfUnknownTypesArePassedOn(t *testing.T) {
 		lineOf("ssh-ed25519", "short"), lineOf("ssh-rsa", "short"),
 	} {
 		_, err := ParseKeys(line)
-		assert.ErrorContains(t, err, "line 1 is not a public key", line)
+		require.ErrorContains(t, err, "line 1 is not a public key", line)
 	}
 
 	bare := strings.TrimSuffix(dsaKey, " old@desk")
