@@ -114,7 +114,8 @@ func (c *Client) Deploy(ctx context.Context, ident string, d Deployment) (*Deplo
 	return c.keyed(ctx).install(ctx, extensionPath(ident, "deploy"), d)
 }
 
-// Rebuild begins to overwrite the root disk of an instance, and keeps its other disks. It takes neither RootDisk nor Installer.
+// Rebuild begins to overwrite the root disk of an instance, and keeps its other disks. It takes no Installer.
+// RootDisk needs cluster version 7: a conductor before 0.9.0 answers 400, and one in an unfinished upgrade 409.
 func (c *Client) Rebuild(ctx context.Context, ident string, d Deployment) (*Deployed, error) {
 	return c.keyed(ctx).install(ctx, extensionPath(ident, "rebuild"), d)
 }

@@ -54,11 +54,19 @@ func deploymentIn(spec inventory.JobSpec, body string) (*instance.Request, error
 }
 
 // authorizeDeploymentJob refuses a token with access rules: they are not stored with the job, and checkJobCalls covers only one route (J4).
+// It also refuses a job that another member could not run.
 func (r *request) authorizeDeploymentJob(spec inventory.JobSpec, body string) error {
-	if q, _ := deploymentIn(spec, body); q != nil && r.calls.Limited() {
+	q, _ := deploymentIn(spec, body)
+	if q == nil {
+		return nil
+	}
+	if r.calls.Limited() {
 		return refuse(node.Forbidden, "A token with access rules cannot deploy by a job: send one request for each node.")
 	}
-	return nil
+
+	ctx, cancel := r.waitContext()
+	defer cancel()
+	return r.s.site.RequireVersion(ctx, *q)
 }
 
 // bindToSeen limits a new job to the machines in use that its creator has seen (J7). in is the request that creates it.

@@ -21,6 +21,7 @@ import (
 	"ferrite/client"
 	"ferrite/conductor"
 	"ferrite/internal/slow"
+	"ferrite/internal/testwait"
 )
 
 func readNode(t *testing.T, api *client.Client, name string) *client.Node {
@@ -57,7 +58,8 @@ func TestRebuild(t *testing.T) {
 	unchanged("node rebuild n1 --image=", "^2\n.*--image is empty")
 	unchanged("node rebuild n1 --image b --ip 192.0.2.7/24 --detach", "^2\n.*leave --detach")
 	unchanged("node rebuild n1 --image b --expect-in-use 0", "^1\n.*more machines in use than expected")
-	unchanged("node deploy n1 --image b --reinstall --root-disk largest", "^2\n.*leave --root-disk out")
+	unchanged("node deploy n1 --image b --reinstall --root-disk largest --dry-run", "^0\n.*would be rebuilt: n1")
+	unchanged("node rebuild n1 --root-disk other", `^1\n.*no disk matches "other"`)
 	unchanged("node deploy n[1-2] --image b --reinstall", `^2\n.*instance \(n1\).*free \(n2\)`)
 	unchanged("node rebuild n2 --image b", `^1\n.*it is "available"`)
 	assert.Empty(t, readNode(t, api, "n2").InstanceInfo)
@@ -70,6 +72,12 @@ func TestRebuild(t *testing.T) {
 	info := readNode(t, api, "n1").InstanceInfo
 	assert.Equal(t, before.InstanceInfo["image_source"], info["image_source"])
 	assert.Contains(t, info, "network_data")
+
+	succeeds(t, "node rebuild n1 --root-disk largest --detach")
+	testwait.Within(t, time.Minute, "the job has named the disk", func() bool {
+		n := readNode(t, api, "n1")
+		return n.InstanceInfo["root_device"] != nil && n.ProvisionState == "active"
+	})
 
 	succeeds(t, "node set n1 --unset instance_info.image_source --yes") // as after an installer or an adoption
 	out := succeeds(t, "node deploy n1 --image b --reinstall --wait")

@@ -26,6 +26,7 @@ type Machine struct {
 	Disks       []any // of its inventory; nil = not known
 
 	DisksArePresent bool // they are from the running agent instead
+	ComparesDisks   bool // a repeated deployment may spell its root disk in another way, or leave it out
 
 	// Root foresees the disk of a node's image from the conductor's record, and whether it has the last image. The disk is
 	// nil if that is not certain. Without the function, the agent's own rule is applied to Disks.
@@ -77,7 +78,7 @@ type Plan struct {
 
 // Plan applies a checked request to a machine.
 func (q Request) Plan(image Image, m Machine) (p Plan, err error) {
-	if err := q.checkRepeat(image, m.Node); err != nil {
+	if err := q.checkRepeat(image, m); err != nil {
 		return p, err
 	}
 	if q.Installer != nil {
@@ -106,7 +107,7 @@ func (q Request) Plan(image Image, m Machine) (p Plan, err error) {
 		p.Drive = q.Configdrive
 		m.Node = m.WithDrive(q.Configdrive)
 	}
-	if q.Rebuild { // it chooses no disk, and the checks of its provision request hold the image against the recorded one
+	if q.Rebuild && q.RootDisk == "" { // the checks of its provision request hold the image against the recorded one
 		m.Disks, m.Root = nil, nil
 	}
 

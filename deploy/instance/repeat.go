@@ -99,6 +99,9 @@ func (q Request) Digests(n *node.Node) string {
 	if q.Fresh {
 		maps.DeleteFunc(all, func(field string, _ []string) bool { return field != "root_disk" })
 	}
+	if q.RootDisk != "" {
+		all.Set("root_disk", digestOf(q.RootDisk))
+	}
 	if q.Fresh || q.MakesDrive() || q.Configdrive != nil {
 		all.Del("ssh_keys")
 		all.Del("user_data")
@@ -109,7 +112,8 @@ func (q Request) Digests(n *node.Node) string {
 }
 
 // checkRepeat refuses a deployment of an active node that is known to have got another request.
-func (q Request) checkRepeat(image Image, n *node.Node) error {
+func (q Request) checkRepeat(image Image, m Machine) error {
+	n := m.Node
 	first := storedDigests(n)
 	if q.Rebuild || n.ProvisionState != node.Active || len(first) == 0 {
 		return nil
@@ -124,6 +128,9 @@ func (q Request) checkRepeat(image Image, n *node.Node) error {
 	}
 	if !q.Abridged {
 		fields = append(fields, differences(first, q.digests())...)
+	}
+	if m.ComparesDisks && m.hasSystemOn(q.RootDisk) {
+		fields = slices.DeleteFunc(fields, func(field string) bool { return field == "root_disk" })
 	}
 	if len(fields) == 0 {
 		return nil

@@ -91,8 +91,8 @@ func (q Request) Verb() string {
 // Check refuses what would be wrong for any node. several says that the request may go to more than one.
 func (q Request) Check(several bool) error {
 	switch {
-	case q.Rebuild && (q.RootDisk != "" || q.Installer != nil):
-		return errors.New("a rebuild writes an image to the disk that got the last one: leave root_disk and installer out")
+	case q.Rebuild && q.Installer != nil:
+		return errors.New("a rebuild writes an image: leave installer out")
 	case q.Fresh && !q.Rebuild:
 		return errors.New("fresh is for a rebuild: leave it out")
 	case q.KeepsImage() && cmp.Or(q.Checksum, q.Format) != "":

@@ -21,7 +21,7 @@ func (p *Plan) chooseDisk(q Request, m Machine) error {
 		m.Node = m.WithDrive(map[string]any{}) // its content does not matter here
 	}
 	if q.RootDisk != "" {
-		hints, err := p.pickDisk(q.RootDisk, m)
+		hints, err := p.pickDisk(q, m)
 		if err != nil {
 			return err
 		}
@@ -36,20 +36,68 @@ func (p *Plan) chooseDisk(q Request, m Machine) error {
 	return err
 }
 
-func (p *Plan) pickDisk(choice string, m Machine) (hints map[string]any, _ error) {
-	if len(m.Disks) == 0 {
-		return nil, errors.New("its disks are not known: inspect it before you choose a root disk")
-	}
+func (p *Plan) pickDisk(q Request, m Machine) (hints map[string]any, _ error) {
+	choice := q.RootDisk
 	disk, hints, err := rootdevice.PickFor(m.Disks, m.Properties, choice, m.need())
-	if err != nil {
+	switch {
+	case q.Rebuild && errors.Is(err, rootdevice.ErrNoMatch):
+		return p.pickUnlisted(choice, m, err)
+	case len(m.Disks) == 0:
+		return nil, errors.New("its disks are not known: inspect it before you choose a root disk")
+	case err != nil:
 		return nil, fmt.Errorf("root disk: %w", err)
+	case q.Rebuild && q.strays(disk, m):
+		return nil, fmt.Errorf("root disk: %.80q now means %s, which is not the disk that was chosen before: "+
+			"name the disk by its serial number", choice, rootdevice.Label(disk))
 	}
+
 	p.RootDisk = rootdevice.Label(disk)
 	if usual, _, _ := rootdevice.Pick(m.Disks, m.Properties, choice); rootdevice.Size(usual) != rootdevice.Size(disk) {
 		p.warn("the image does not fit on a smaller local disk, so %s is overwritten", rootdevice.Kind(disk))
 	}
 	p.warnIfExternal(disk)
 	return hints, nil
+}
+
+// pickUnlisted takes a serial number that no listing has, because a machine with an instance cannot be inspected. Where
+// a listing contradicts it, a typo must not stop a running system.
+func (p *Plan) pickUnlisted(choice string, m Machine, noMatch error) (hints map[string]any, _ error) {
+	inForce, _ := m.InstanceInfo[rootdevice.HintsKey].(map[string]any)
+	contradicted := len(m.Disks) > 0 && inForce["serial"] != choice
+	switch {
+	case len(m.Disks) == 0 && !rootdevice.MayBeSerial(choice):
+		return nil, errors.New("its disks are not known: name the root disk by its serial number")
+	case !rootdevice.MayBeSerial(choice):
+		return nil, fmt.Errorf("root disk: %w", noMatch)
+	case contradicted && m.ProvisionState != node.DeployFailed:
+		return nil, fmt.Errorf(`root disk: %w; if the disk is new, first set instance_info.root_device to {"serial": %.80q}`, noMatch, choice)
+	}
+
+	p.RootDisk = fmt.Sprintf("an unlisted disk (serial %.100s)", choice)
+	p.warn("no known disk has the serial number %.80q: unless the agent finds it, the rebuild stops after the system is shut down", choice)
+	return map[string]any{"serial": choice}, nil
+}
+
+// strays reports whether a size, name or model has passed to another disk than the instance's hints mean. That may be
+// a data disk, so only a choice that is known to be new may move the system (D3).
+func (q Request) strays(disk map[string]any, m Machine) bool {
+	stored := storedDigests(m.Node)
+	isNew := len(stored) > 0 && stored.Get("root_disk") != digestOf(q.RootDisk)
+	if isNew || rootdevice.IsIdentity(disk, q.RootDisk) || !rootdevice.HasHints(nil, m.InstanceInfo) {
+		return false
+	}
+	chosen, _ := rootdevice.Choose(m.Disks, m.Properties, m.InstanceInfo) // nil = it is gone
+	return !rootdevice.Same(disk, chosen)
+}
+
+// hasSystemOn reports whether a choice means the disk of the last image. No choice fits any disk.
+func (m Machine) hasSystemOn(choice string) bool {
+	if choice == "" || m.Root == nil {
+		return choice == ""
+	}
+	root, recorded := m.Root(m.Node)
+	disk, _, err := rootdevice.PickFor(m.Disks, m.Properties, choice, m.need())
+	return err == nil && recorded && rootdevice.Same(disk, root)
 }
 
 // expectDisk names the disk that the hints or the agent's own rule choose.

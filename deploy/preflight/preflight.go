@@ -13,6 +13,7 @@ import (
 
 	"ferrite/bmc"
 	"ferrite/internal/diskimage"
+	"ferrite/internal/errcode"
 	"ferrite/node"
 	"ferrite/node/flowplan"
 	"ferrite/openstack"
@@ -35,6 +36,8 @@ type Caller struct {
 	Token   string // "" = there is none, as in a bulk job
 	Project string // "" = the caller's roles apply to the whole system
 	Admin   bool   // has the role admin there
+	// Rehearses gives the refusal of an image its own code, because the caller may yet supply that.
+	Rehearses bool
 	// Waits is called before the first question to another server; it may be nil.
 	Waits func()
 }
@@ -109,6 +112,8 @@ func (r *run) judge(f *failure) error {
 		return f.err
 	case f.unavailable():
 		return unavailable(f.err)
+	case f.use == node.UseImage && r.who.Rehearses:
+		return errcode.Mark(errcode.UnknownImage, flowplan.FileRefusal(r.n, f.err.Error()))
 	default:
 		return flowplan.FileRefusal(r.n, f.err.Error())
 	}

@@ -40,7 +40,7 @@ var (
 
 // Deployments, allocations and jobs.
 var (
-	UnknownImage       = define("unknown_image", No, "No image has this name.")
+	UnknownImage       = define("unknown_image", No, "No image has this name, or a check cannot get it from its URL.")
 	DeploymentUnderWay = define("deployment_under_way", Later, "The node is being deployed.")
 	DeploymentDiffers  = define("deployment_differs", No, "The node has an instance from a different request.")
 	Reserved           = define("reserved", No, "The node is reserved for another deployment.")

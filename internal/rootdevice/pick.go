@@ -4,7 +4,9 @@
 package rootdevice
 
 import (
+	"errors"
 	"fmt"
+	"regexp"
 	"slices"
 	"strings"
 )
@@ -24,6 +26,30 @@ const Smallest = "smallest"
 // IsSmallest reports whether a user's choice is [Smallest].
 func IsSmallest(choice string) bool { return plain(choice) == Smallest }
 
+// ErrNoMatch says that an inventory has no disk for a user's choice.
+var ErrNoMatch = errors.New("no disk matches")
+
+var (
+	serialForm = regexp.MustCompile(`^[a-z0-9][\w .:-]*$`)
+	otherForms = regexp.MustCompile(`^(smallest|largest|[hsv]d[a-z]+|nvme\d+n\d+|0x.*)$`)
+)
+
+// MayBeSerial reports whether a user's choice has the form of a serial number, and not of a size, name, path or WWN.
+func MayBeSerial(choice string) bool {
+	return serialForm.MatchString(plain(choice)) && !otherForms.MatchString(plain(choice))
+}
+
+// IsIdentity reports whether a user's choice is the serial number, WWN or path of a disk.
+func IsIdentity(disk map[string]any, choice string) bool {
+	return hasText(disk, identities, plain(choice))
+}
+
+func hasText(disk map[string]any, keys []string, choice string) bool {
+	return slices.ContainsFunc(keys, func(key string) bool {
+		return slices.ContainsFunc(texts(disk[key]), func(v string) bool { return plain(v) == choice || plain(v) == "/dev/"+choice })
+	})
+}
+
 // PickFor is Pick for an image that needs so many bytes. If no disk has room, [Smallest] chooses as if the size were not known.
 func PickFor(inventory []any, properties map[string]any, choice string, need int64) (disk, hints map[string]any, err error) {
 	skip, err := ParseSkipList(properties[SkipKey])
@@ -39,7 +65,7 @@ func PickFor(inventory []any, properties map[string]any, choice string, need int
 	found := meant(disks, skip, plain(choice), need)
 	switch {
 	case len(found) == 0:
-		return nil, nil, fmt.Errorf("no disk matches %s: found %s", show(choice), Labels(disks))
+		return nil, nil, fmt.Errorf("%w %s: found %s", ErrNoMatch, show(choice), Labels(disks))
 	case len(found) > 1:
 		return nil, nil, fmt.Errorf("%d disks match %s: choose one of %s", len(found), show(choice), Labels(found))
 	case skip.Skips(found[0]):
@@ -88,11 +114,7 @@ func meant(disks []map[string]any, skip SkipList, choice string, need int64) []m
 		return bySize(usable, slices.Max)
 	}
 	keys := append([]string{"name", "model"}, identities...)
-	return where(disks, func(d map[string]any) bool {
-		return slices.ContainsFunc(keys, func(key string) bool {
-			return slices.ContainsFunc(texts(d[key]), func(v string) bool { return plain(v) == choice || plain(v) == "/dev/"+choice })
-		})
-	})
+	return where(disks, func(d map[string]any) bool { return hasText(d, keys, choice) })
 }
 
 func where(disks []map[string]any, keep func(map[string]any) bool) []map[string]any {

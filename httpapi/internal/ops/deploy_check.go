@@ -40,7 +40,9 @@ func (c Caller) checkFlow(ctx context.Context, n *node.Node, m node.SetProvision
 	defer cancel()
 
 	m.Changes = nil
-	m, err := c.Preflight.Check(ctx, c.ForServers(), n, m)
+	who := c.ForServers()
+	who.Rehearses = true
+	m, err := c.Preflight.Check(ctx, who, n, m)
 	drive, ofDrive := errors.AsType[node.DriveError](err)
 	switch {
 	case ofDrive && drive.Busy:

@@ -71,9 +71,6 @@ func (o *Order) Reinstall() error {
 		return cmdutil.Usagef("--reinstall: some nodes have an instance (%s) and some are free (%s), so nothing was changed: "+
 			"run the command for each of the two groups", short(installed), short(free))
 	}
-	if o.Rebuild && o.RootDisk != "" {
-		return cmdutil.Usagef("a rebuild overwrites the disk that got the last image, and keeps the others: leave --root-disk out")
-	}
 	return nil
 }
 

@@ -40,12 +40,11 @@ type Options struct {
 // Bind adds the flags of a deployment.
 func (o *Options) Bind(f *pflag.FlagSet) {
 	o.bindSystem(f)
-	f.StringVar(&o.request.RootDisk, "root-disk", "", "disk to overwrite: its serial number, WWN, path, name or model, or smallest or largest")
 	f.BoolVar(&o.request.DryRun, "dry-run", false, "show each node's root disk, host name and address, and change nothing")
 	o.installer.bind(f)
 }
 
-// BindRebuild adds the flags of a rebuild, which keeps its root disk and runs no installer.
+// BindRebuild adds the flags of a rebuild, which runs no installer.
 func (o *Options) BindRebuild(f *pflag.FlagSet) {
 	o.request.Rebuild = true
 	o.bindSystem(f)
@@ -54,12 +53,13 @@ func (o *Options) BindRebuild(f *pflag.FlagSet) {
 // Reinstalls reports whether an image shall also go to nodes that have an instance.
 func (o *Options) Reinstalls() bool { return o.installer.asked.Reinstall && o.request.Image != "" }
 
-// bindSystem adds the flags of the image and its config drive.
+// bindSystem adds the flags of the image, its disk and its config drive.
 func (o *Options) bindSystem(f *pflag.FlagSet) {
 	q := &o.request
 	f.StringVar(&q.Image, "image", "", `name of an image (see "ferrite image"), or its URL`)
 	f.StringVar(&q.Checksum, "checksum", "", "with a URL: its SHA-256 or SHA-512, or the URL of a file with sums")
 	f.StringVar(&q.Format, "format", "", "with a URL that only the machines reach: raw or qcow2")
+	f.StringVar(&q.RootDisk, "root-disk", "", "disk to overwrite: its serial number, WWN, path, name or model, or smallest or largest")
 	f.StringArrayVar(&o.keyFiles, "ssh-key", nil, "`file` with public SSH keys; may be repeated")
 	f.StringVar(&o.userFile, "user-data", "", "`file` for cloud-init, Ignition or Talos")
 	cmdutil.Allow(f, &q.OtherReader, cmdutil.Risk{

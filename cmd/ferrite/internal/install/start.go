@@ -32,9 +32,10 @@ type Order struct {
 	nodes map[string]*client.Node // as they were before the question, by the names that the user gave
 }
 
-// ChangesNothing reports whether a rebuild keeps the image and the config drive.
+// ChangesNothing reports whether a rebuild keeps the image, the disk and the config drive.
 func (o Order) ChangesNothing() bool {
-	return o.KeepsImage() && o.Configdrive == nil && !o.MakesDrive()
+	keepsDrive := o.Configdrive == nil && !o.MakesDrive()
+	return o.KeepsImage() && o.RootDisk == "" && keepsDrive
 }
 
 // Start sends the order to one node.

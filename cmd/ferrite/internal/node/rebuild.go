@@ -11,8 +11,8 @@ import (
 	"ferrite/node"
 )
 
-const rebuildLong = `Install nodes again that have an instance. This overwrites the disk that got the last image. The nodes keep their other disks,
-their allocations, and their config drives with keys and addresses. --dry-run shows the disks.
+const rebuildLong = `Install nodes again that have an instance. This overwrites the disk that got the last image, or that of --root-disk. The nodes
+keep their other disks, their allocations, and their config drives with keys and addresses. --dry-run shows the disks.
 
 Without --image, each node gets its present image again. A node that refuses the rebuild keeps the record of its present image.
 If Ferrite has written no image to a machine, as after an installer or an adoption, the image goes to the disk that seems to
