@@ -5,6 +5,9 @@ package main
 
 import (
 	"fmt"
+	"io"
+	"net/http"
+	"net/http/httptest"
 	"os"
 	"path/filepath"
 	"strings"
@@ -31,7 +34,7 @@ func typos(t *testing.T, d *demo) {
 		{with(silent, checksum, "rebuild = true"), "cannot read the image"},
 		{with("image = ferrite_image.new.name") + newImage, "404"},
 		{with(`root_disk = "nothing"`), "root disk"},
-		{with(`root_disk = "largest"`, "rebuild = true"), "another root disk"},
+		{with(`root_disk = "nothing"`, "rebuild = true"), "no disk matches"},
 		{with(`mac = "52:54:00:ff:ff:ff"`), "no port with mac"},
 		{with(`bond = "eth8,eth9"`), "eth8"},
 		{with(`hostname = "new"`, `selector = "r99*"`), "no_free_machine"},
@@ -92,6 +95,36 @@ func refusedImage(t *testing.T, d *demo) {
 	f.write(config("os-2", d.image.URL+"?3"))
 	f.run(0, "apply", "-auto-approve", "-replace=ferrite_image.os", "-replace=ferrite_instance.web")
 	f.destroy()
+}
+
+// suppliedImage has files whose own apply provides the image: first its name, and then its content.
+func suppliedImage(t *testing.T, d *demo) {
+	step := func(command string) string {
+		return fmt.Sprintf("resource \"terraform_data\" \"upload\" {\n provisioner \"local-exec\" { command = %q }\n}\n", command)
+	}
+	const waits = "depends_on = [terraform_data.upload]"
+
+	files := t.TempDir()
+	server := httptest.NewServer(http.FileServer(http.Dir(files)))
+	defer server.Close()
+	answer, err := http.Get(d.image.URL)
+	require.NoError(t, err)
+	defer answer.Body.Close()
+	content, err := io.ReadAll(answer.Body)
+	require.NoError(t, err)
+	require.NoError(t, os.WriteFile(files+"/built", content, 0o600))
+
+	for _, config := range []string{
+		with(waits, `image = "late"`) + step(os.Getenv("FERRITE_BIN")+" image create late "+d.image.URL),
+		with(waits, fmt.Sprintf("image = \"%s/os.raw\"\nchecksum = %q", server.URL, d.image.Checksum)) +
+			step(fmt.Sprintf("/bin/cp %s/built %[1]s/os.raw", files)),
+	} {
+		f := newFolder(t, d.urls[0], config)
+		assert.Contains(t, f.changes(), "cannot confirm that web can be installed")
+		f.apply()
+		f.plansNothing()
+		f.destroy()
+	}
 }
 
 // outdatedPlan deletes an image between a plan and its apply.

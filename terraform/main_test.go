@@ -45,6 +45,14 @@ func TestOpenTofu(t *testing.T) {
 		{"import from Ironic", importFromIronic},
 		{"in place", inPlace},
 		{"interrupted rebuild", interruptedRebuild},
+		{"ignored image", ignoredImage},
+		{"former state", formerState},
+		{"same keys", sameKeys},
+		{"same arguments", sameArguments},
+		{"imported disk", importedDisk},
+		{"replaced disk", replacedDisk},
+		{"redirected disk", redirectedDisk},
+		{"supplied image", suppliedImage},
 		{"no waiting", noWaiting},
 		{"arguments", allArguments},
 		{"installer", installer},
@@ -109,11 +117,11 @@ func life(t *testing.T, d *demo) {
 	changed.Name, changed.User = "own", "other"
 	require.NoError(t, d.api.AddImage(t.Context(), changed, true))
 	plan := f.changes()
-	assert.Contains(t, plan, `other arguments)" -> "tiny" # forces replacement`)
-	assert.Contains(t, plan, "The disks of r01n02 will be erased")
+	assert.Contains(t, plan, "r01n02 was rebuilt with other arguments")
+	assert.Contains(t, plan, "0 to add, 1 to change, 0 to destroy")
 	assert.Contains(t, plan, "ferrite_image.own will be updated in-place")
 	f.apply()
-	f.plansNothing()
+	assert.Regexp(t, "drifted += true", f.shows())
 
 	d.ferrite(t, "node", "undeploy", "r01n02", "--yes", "--wait")
 	assert.Contains(t, f.changes(), "ferrite_instance.web will be created")

@@ -159,12 +159,8 @@ func (a *API) awaitRest(ctx context.Context, i *Instance) error {
 // Difference returns an error if an active instance is known to have other arguments than these. The image is left
 // out, because its name may stand for other content by now.
 func (a *API) Difference(ctx context.Context, i *Instance, d client.Deployment) error {
-	info := i.Node.InstanceInfo
-	d.Image = node.Text(info["image_source"])
-	d.Checksum = cmp.Or(node.Text(info["image_os_hash_value"]), node.Text(info["image_checksum"]))
-
-	masked := strings.Contains(d.Image, redact.Mask)
-	if i.Node.ProvisionState != node.Active || masked {
+	d, readable := i.withOwnImage(d)
+	if i.Node.ProvisionState != node.Active || !readable {
 		return nil
 	}
 
@@ -173,6 +169,19 @@ func (a *API) Difference(ctx context.Context, i *Instance, d client.Deployment) 
 		return err
 	}
 	return nil // for example, a reader may make no dry run
+}
+
+// withOwnImage gives a deployment the URL and the checksum of the node's image, unless the API hides a part of that URL.
+func (i *Instance) withOwnImage(d client.Deployment) (_ client.Deployment, readable bool) {
+	info := i.Node.InstanceInfo
+	source := node.Text(info["image_source"])
+	if strings.Contains(source, redact.Mask) {
+		return d, false
+	}
+
+	d.Image = source
+	d.Checksum = cmp.Or(node.Text(info["image_os_hash_value"]), node.Text(info["image_checksum"]))
+	return d, true
 }
 
 // CheckImport returns an error if an imported instance has other arguments than these. Its image may go by another

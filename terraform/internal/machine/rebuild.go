@@ -6,11 +6,12 @@ package machine
 import (
 	"context"
 	"errors"
-	"strings"
+	"fmt"
 
 	"github.com/google/uuid"
 
 	"ferrite/client"
+	"ferrite/internal/errcode"
 	"ferrite/node"
 )
 
@@ -19,7 +20,12 @@ type Reinstallation struct {
 	client.Deployment
 
 	Drops       bool // it lacks an argument that the instance has
+	KeepsImage  bool // the file's image is unchanged, though its name may stand for other content by now
 	AllowUnread bool // only the machine may be able to reach the image
+	Begun       bool // the plan has seen a rebuild under way
+
+	FormerDisk  string // describes the disk that the same RootDisk has meant so far; "" = RootDisk is new
+	PlannedDisk string // describes the disk that the plan has named; "" = it has left that open
 }
 
 // IsInstalling reports whether a deployment or a rebuild is under way in a state.
@@ -27,27 +33,29 @@ func IsInstalling(state node.State) bool {
 	return state == node.Deploying || state == node.WaitCallBack || state == node.DeployHold
 }
 
-// CheckRebuild returns an error if the conductor would refuse a rebuild.
-func (a *API) CheckRebuild(ctx context.Context, i *Instance, r Reinstallation) error {
+// CheckRebuild describes the disk that a rebuild would overwrite, or says why the conductor would refuse. "" = it is not known.
+func (a *API) CheckRebuild(ctx context.Context, i *Instance, r Reinstallation) (disk string, _ error) {
 	if IsInstalling(i.Node.ProvisionState) {
-		return InconclusiveError{errors.New("it is being installed: the apply waits for that, and checks it then")}
+		return "", InconclusiveError{errors.New("it is being installed: the apply waits for that, and checks it then")}
 	}
-	return verdict(a.rehearseRebuild(ctx, i, r))
+	disk, err := a.rehearseRebuild(ctx, i, &r)
+	return disk, verdict(err)
 }
 
-// Rebuild overwrites an instance's root disk, and waits for the end. An interrupted run's rebuild counts if it was the same.
+// Rebuild overwrites an instance's root disk, and waits for the end. One that is under way counts if it is the same.
 func (a *API) Rebuild(ctx context.Context, i *Instance, r Reinstallation) error {
+	begun := r.Begun || IsInstalling(i.Node.ProvisionState)
 	err := poll(ctx, func() (bool, error) {
 		if err := a.awaitRest(ctx, i); err != nil {
 			return false, err
 		}
-		if err := i.checkOwn(); err != nil || a.isRebuilt(ctx, i, r) {
+		if err := i.checkOwn(); err != nil {
 			return true, err
 		}
-		if err := a.rehearseRebuild(ctx, i, r); err != nil {
-			return true, err
+		if begun && a.HasArguments(ctx, i, r) {
+			return true, nil
 		}
-		return true, a.sendRebuild(ctx, a.Client.IfMatch(i.Node.ETag), i, r)
+		return true, a.beginRebuild(ctx, i, r)
 	})
 	if err != nil {
 		return err
@@ -63,29 +71,56 @@ func (a *API) Rebuild(ctx context.Context, i *Instance, r Reinstallation) error 
 	return nil
 }
 
-// isRebuilt reports whether the conductor confirms all arguments. It warns of those that it cannot compare, but only
+// beginRebuild sends the request for the version of the node in which it has found the planned disk.
+func (a *API) beginRebuild(ctx context.Context, i *Instance, r Reinstallation) error {
+	disk, err := a.rehearseRebuild(ctx, i, &r)
+	if err != nil {
+		return err
+	}
+	if r.PlannedDisk != "" && !isSameDisk(disk, r.PlannedDisk) {
+		return errcode.Mark(errcode.DeploymentDiffers, fmt.Errorf("node %s was left alone, because the rebuild would "+
+			"overwrite %s instead of %s: plan again", i.NodeName(), disk, r.PlannedDisk))
+	}
+	return a.sendRebuild(ctx, a.Client.IfMatch(i.Node.ETag), i, r)
+}
+
+// HasArguments reports whether the conductor confirms all arguments. It warns of those that it cannot compare, but only
 // if they are given.
-func (a *API) isRebuilt(ctx context.Context, i *Instance, r Reinstallation) bool {
+func (a *API) HasArguments(ctx context.Context, i *Instance, r Reinstallation) bool {
 	if r.Drops || !i.HasImage(r.Image) {
 		return false
+	}
+	if r.KeepsImage {
+		r.Deployment, _ = i.withOwnImage(r.Deployment)
 	}
 	answer, err := a.dryRun(ctx, i, r.Deployment)
 	return err == nil && answer.Unchanged && len(answer.Warnings) == 0
 }
 
-func (a *API) rehearseRebuild(ctx context.Context, i *Instance, r Reinstallation) error {
-	r.DryRun = true
-	if err := a.sendRebuild(ctx, a.Client, i, r); err != nil {
-		return err
+// rehearseRebuild returns the disk of the rebuild. If that is the former one anyway, it takes RootDisk out of r:
+// "smallest" may mean a data disk by now, and a cluster of 0.8.0 would refuse the request.
+func (a *API) rehearseRebuild(ctx context.Context, i *Instance, r *Reinstallation) (disk string, _ error) {
+	disk = a.usualDisk(ctx, i, *r)
+	if isSameDisk(disk, r.FormerDisk) {
+		disk = r.FormerDisk
+		r.RootDisk = ""
+	}
+
+	trial := *r
+	trial.DryRun = true
+	if err := a.sendRebuild(ctx, a.Client, i, trial); err != nil {
+		return "", err
+	}
+	if r.RootDisk != "" {
+		disk = i.Answer.RootDisk
 	}
 	if i.Answer.ImageUnread && !r.AllowUnread {
-		return errUnread
+		return disk, errUnread
 	}
-	return nil
+	return disk, nil
 }
 
 func (a *API) sendRebuild(ctx context.Context, c *client.Client, i *Instance, r Reinstallation) error {
-	r.RootDisk = "" // the node has recorded it
 	r.Fresh = true
 
 	once := c.IdempotencyKey(uuid.NewString())
@@ -94,21 +129,4 @@ func (a *API) sendRebuild(ctx context.Context, c *client.Client, i *Instance, r 
 		i.Answer = *answer
 	}
 	return err
-}
-
-// RebuiltDisks names the disks that a rebuild would or may change; "" = the conductor does not say.
-func (a *API) RebuiltDisks(ctx context.Context, i *Instance) string {
-	request := client.JobRequest{Selector: i.Node.UUID, Verb: "provision", Target: node.VerbRebuild}
-	plan, err := ask(ctx, a, func() (*client.Plan, error) { return a.Client.Plan(ctx, request) })
-	if err != nil || len(plan.Groups) == 0 {
-		return ""
-	}
-
-	var disks []string
-	for _, disk := range plan.Groups[0].Disks {
-		if disk.Fate != client.DiskSpared {
-			disks = append(disks, strings.TrimSpace(disk.Name+" "+disk.Serial))
-		}
-	}
-	return strings.Join(disks, ", ")
 }

@@ -75,9 +75,7 @@ func (k instances) Read(ctx context.Context, q resource.ReadRequest, r *resource
 	k.showHardware(ctx, &m, i, &r.Diagnostics)
 
 	hasAllArguments := !m.imported() && m.WriteOnlyVersion.IsNull()
-	if hasAllArguments && k.site.api.Difference(ctx, i, m.deployment()) != nil {
-		m.Image = types.StringValue(m.Image.ValueString() + " (rebuilt with other arguments)")
-	}
+	m.Drifted = types.BoolValue(hasAllArguments && k.site.api.Difference(ctx, i, m.deployment()) != nil)
 	r.Diagnostics.Append(r.State.Set(ctx, m)...)
 }
 
@@ -98,7 +96,9 @@ func (k instances) Update(ctx context.Context, q resource.UpdateRequest, r *reso
 
 	switch rebuildPlanned := m.State.IsUnknown(); {
 	case rebuildPlanned:
-		if failed(&r.Diagnostics, k.site.api.Rebuild(ctx, i, reinstallation(old, m, m.deployment()))) {
+		planned := reinstallation(old, m, m.deployment())
+		planned.PlannedDisk = m.OverwrittenDisk.ValueString()
+		if failed(&r.Diagnostics, k.site.api.Rebuild(ctx, i, planned)) {
 			return
 		}
 		writeNote(ctx, r.Private, aliasNote, nil)

@@ -15,6 +15,7 @@ import (
 	"github.com/hashicorp/terraform-plugin-framework/resource"
 
 	"ferrite/client"
+	"ferrite/node"
 	"ferrite/terraform/internal/machine"
 )
 
@@ -69,15 +70,51 @@ func (k instances) checkCreation(ctx context.Context, next *instanceModel, old *
 	return err
 }
 
-// checkRebuild checks what is known. The rest is checked by the rebuild itself, before it stops the system.
-func (k instances) checkRebuild(ctx context.Context, old, next *instanceModel, i *machine.Instance, diags *diag.Diagnostics) {
-	if d, checkable := k.knownDeployment(next.arguments); checkable {
-		reportCheck(k.site.api.CheckRebuild(ctx, i, reinstallation(old, next, d)), next, diags)
+// checkRebuild checks what is known, and returns the disk; "" = it is not known. The rest is checked by the rebuild
+// itself, before it stops the system.
+func (k instances) checkRebuild(ctx context.Context, old, next *instanceModel, i *machine.Instance, diags *diag.Diagnostics) string {
+	d, checkable := k.knownDeployment(next.arguments)
+	if !checkable || next.RootDisk.IsUnknown() {
+		return ""
 	}
+
+	disk, err := k.site.api.CheckRebuild(ctx, i, reinstallation(old, next, d))
+	if err != nil && len(next.changesFrom(old.arguments)) == 0 { // the file has not asked for it, and an error would stop all plans
+		err = machine.InconclusiveError{Cause: err}
+	}
+	reportCheck(err, next, diags)
+	return disk
 }
 
 func reinstallation(old, next *instanceModel, d client.Deployment) machine.Reinstallation {
-	return machine.Reinstallation{Deployment: d, Drops: next.drops(old.arguments), AllowUnread: next.AllowUnchecked.ValueBool()}
+	return machine.Reinstallation{
+		Deployment: d, Drops: next.drops(old.arguments), AllowUnread: next.AllowUnchecked.ValueBool(),
+		Begun: machine.IsInstalling(node.State(old.State.ValueString())), FormerDisk: formerDisk(old, next),
+	}
+}
+
+// formerDisk returns the disk that an unchanged root_disk has meant; "" = it has changed, or no apply has acted on it.
+func formerDisk(old, next *instanceModel) string {
+	disk := old.OverwrittenDisk.ValueString()
+	if disk == machine.UnnamedDisk || !next.RootDisk.Equal(old.RootDisk) {
+		return ""
+	}
+	return disk
+}
+
+// isRespelled reports whether the conductor confirms that the machine has the changed arguments already.
+func (k instances) isRespelled(ctx context.Context, old, next *instanceModel, i *machine.Instance) bool {
+	changes := next.changesFrom(old.arguments)
+	values := append(slices.Collect(maps.Values(next.installed())), next.WriteOnly)
+	_, checkable := k.knownDeployment(next.arguments)
+	asksForIt := slices.Contains(changes, "user_data_wo_version")
+	if asksForIt || !checkable || anyUnknown(values...) {
+		return false
+	}
+
+	r := reinstallation(old, next, next.deployment())
+	r.KeepsImage = next.Image.Equal(old.Image) && next.Checksum.Equal(old.Checksum)
+	return k.site.api.HasArguments(ctx, i, r)
 }
 
 func reportCheck(err error, next *instanceModel, diags *diag.Diagnostics) {

@@ -6,6 +6,7 @@ package provider
 import (
 	"cmp"
 	"context"
+	"strings"
 
 	"github.com/hashicorp/terraform-plugin-framework-timeouts/resource/timeouts"
 	"github.com/hashicorp/terraform-plugin-framework/attr"
@@ -20,8 +21,11 @@ import (
 	"ferrite/terraform/internal/machine"
 )
 
-// noImage is the image of an instance without a system.
-const noImage = "(none)"
+// The providers before 0.9.0 have stored these in place of an image, and behind one.
+const (
+	noImage     = "(none)"
+	driftSuffix = " (rebuilt with other arguments)"
+)
 
 type instanceModel struct {
 	Name            types.String   `tfsdk:"name"`
@@ -45,6 +49,7 @@ type attributes struct {
 	Addresses       types.List   `tfsdk:"addresses"`
 	OverwrittenDisk types.String `tfsdk:"overwritten_disk"`
 	Deployed        types.Bool   `tfsdk:"deployed"`
+	Drifted         types.Bool   `tfsdk:"drifted"`
 	MACs            types.List   `tfsdk:"macs"`
 	Hardware        types.Object `tfsdk:"hardware"`
 }
@@ -76,9 +81,10 @@ func (m *instanceModel) show(i *machine.Instance) {
 	m.Node = types.StringValue(i.NodeName())
 	m.State = types.StringValue(string(i.Node.ProvisionState))
 	m.Power = types.StringValue(string(i.Node.PowerState))
-	m.OverwrittenDisk = types.StringValue(cmp.Or(m.OverwrittenDisk.ValueString(), i.Answer.RootDisk, "the root disk"))
+	m.OverwrittenDisk = types.StringValue(cmp.Or(m.OverwrittenDisk.ValueString(), i.Answer.RootDisk, machine.UnnamedDisk))
 	m.ImageURL = types.StringValue(redact.URLSecrets(node.Text(i.Node.InstanceInfo["image_source"])))
 	m.Deployed = types.BoolValue(i.Deployed)
+	m.Drifted = types.BoolValue(false)
 
 	var addresses []attr.Value
 	for _, a := range hostaddr.Addresses(hostaddr.OfInstance(i.Node.NetworkData, i.Node.InstanceInfo)) {
@@ -96,18 +102,33 @@ func (m *instanceModel) showRebuilt(i *machine.Instance) {
 	if m.Addresses.IsUnknown() {
 		m.Addresses = now.Addresses
 	}
+	if m.OverwrittenDisk.IsUnknown() {
+		m.OverwrittenDisk = types.StringValue(i.WrittenDisk(now.OverwrittenDisk.ValueString()))
+	}
 }
 
-// showImage takes the image from a node.
+// showImage takes the image from a node. It must be one that can be installed, because ignore_changes makes it the
+// wanted one. So that of a failed rebuild does not count.
 func (m *instanceModel) showImage(i *machine.Instance, imported alias) {
-	switch state := i.Node.ProvisionState; {
-	case state == node.Available || state == node.DeployFailed:
-		m.Image = types.StringValue(noImage)
+	image := strings.TrimSuffix(m.Image.ValueString(), driftSuffix)
+	switch {
+	case !m.hasSystem() && image != "" && image != noImage:
 	case imported.OfFile != "" && i.HasImage(imported.OfNode):
-		m.Image = types.StringValue(imported.OfFile)
-	case !i.HasImage(m.Image.ValueString()):
-		m.Image = types.StringValue(i.Image())
+		image = imported.OfFile
+	case !i.HasImage(image):
+		image = i.Image()
 	}
+
+	m.Image = types.StringNull()
+	if image != "" {
+		m.Image = types.StringValue(image)
+	}
+}
+
+// hasSystem reports whether the machine has a system, or is getting one.
+func (m *instanceModel) hasSystem() bool {
+	state := node.State(m.State.ValueString())
+	return state != "" && state != node.Available && state != node.DeployFailed
 }
 
 // imported reports whether no apply has recorded the arguments yet, most of which the API does not return.

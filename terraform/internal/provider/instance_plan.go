@@ -7,7 +7,6 @@ import (
 	"cmp"
 	"context"
 	"fmt"
-	"slices"
 
 	"github.com/hashicorp/terraform-plugin-framework/diag"
 	"github.com/hashicorp/terraform-plugin-framework/path"
@@ -32,16 +31,19 @@ func actionOf(old, next *instanceModel) action {
 	changed := len(next.changesFrom(old.arguments)) > 0
 	inPlace := next.Rebuild.ValueBool() || next.Rebuild.IsUnknown()
 	neverInstalled := state == "" || state == node.Available
+	failedRebuild := state == node.DeployFailed && old.Deployed.ValueBool()
 
 	switch {
-	case old.imported() && old.Image.ValueString() != noImage:
+	case old.imported() && old.hasSystem():
 		return keeps
 	case inPlace && machine.IsInstalling(state): // an interrupted rebuild may yet fail
 		return rebuilds
-	case !changed:
+	case !changed && old.hasSystem():
 		return keeps
 	case inPlace && !neverInstalled:
 		return rebuilds
+	case !changed && failedRebuild: // its other disks have data
+		return keeps
 	default:
 		return replaces
 	}
@@ -108,24 +110,42 @@ func (k instances) planChange(ctx context.Context, old, next *instanceModel, r *
 	writeNote(ctx, r.Private, predecessorNote, old.ID.ValueString())
 	next.attributes = old.attributes
 
-	switch actionOf(old, next) {
-	case keeps:
-	case rebuilds:
-		k.planRebuild(ctx, old, next, &r.Diagnostics)
-	case replaces:
-		k.planReplacement(ctx, old, next, r)
+	if act := actionOf(old, next); act == keeps {
+		warnOfDrift(old, &r.Diagnostics)
+	} else {
+		k.planReinstallation(ctx, act, old, next, r)
 	}
 	r.Diagnostics.Append(r.Plan.Set(ctx, next.stored())...)
 }
 
-func (k instances) planReplacement(ctx context.Context, old, next *instanceModel, r *resource.ModifyPlanResponse) {
+func (k instances) planReinstallation(ctx context.Context, act action, old, next *instanceModel, r *resource.ModifyPlanResponse) {
+	i := old.instance()
+	err := k.site.api.Refresh(ctx, i)
+	if act == replaces && machine.IsGone(err) {
+		i = &machine.Instance{}
+	} else if failed(&r.Diagnostics, err) {
+		return
+	}
+
+	isActive := old.State.ValueString() == string(node.Active) && i.Node.ProvisionState == node.Active
+	switch {
+	case isActive && k.isRespelled(ctx, old, next, i):
+		next.Drifted = types.BoolValue(false)
+		next.OverwrittenDisk = types.StringValue(i.WrittenDisk(old.OverwrittenDisk.ValueString()))
+	case act == rebuilds:
+		k.planRebuild(ctx, old, next, i, &r.Diagnostics)
+	default:
+		k.planReplacement(ctx, old, next, i, r)
+	}
+}
+
+func (k instances) planReplacement(ctx context.Context, old, next *instanceModel, i *machine.Instance, r *resource.ModifyPlanResponse) {
 	for _, name := range next.changesFrom(old.arguments) {
 		r.RequiresReplace.Append(path.Root(name))
 	}
-
-	i, err := k.site.api.Find(ctx, old.ID.ValueString())
-	if failed(&r.Diagnostics, err) {
-		return
+	if !old.hasSystem() {
+		next.State = types.StringUnknown()
+		r.RequiresReplace.Append(path.Root("provision_state"))
 	}
 
 	// planCreation has the last word, because only it gets the arguments that ignore_changes hides.
@@ -135,28 +155,49 @@ func (k instances) planReplacement(ctx context.Context, old, next *instanceModel
 	r.Diagnostics.Append(trial.Warnings()...)
 }
 
-func (k instances) planRebuild(ctx context.Context, old, next *instanceModel, diags *diag.Diagnostics) {
-	movesRoot := !old.imported() && slices.Contains(next.changesFrom(old.arguments), "root_disk")
-	if movesRoot || !next.Installer.IsNull() {
-		diags.AddAttributeError(path.Root("rebuild"), "A rebuild takes neither another root disk nor an installer",
+func (k instances) planRebuild(ctx context.Context, old, next *instanceModel, i *machine.Instance, diags *diag.Diagnostics) {
+	if !next.Installer.IsNull() {
+		diags.AddAttributeError(path.Root("rebuild"), "A rebuild takes no installer",
 			"Undo the change, or set rebuild = false to erase and replace the machine.")
 		return
 	}
-
-	i := old.instance()
-	if failed(diags, k.site.api.Refresh(ctx, i)) {
+	if next.RootDisk.IsNull() && !old.RootDisk.IsNull() && k.needsRootDisk(ctx, old, i) {
+		diags.AddAttributeError(path.Root("root_disk"), "The cluster would call the instance different without its root disk",
+			"Keep root_disk until the cluster has version 7.")
 		return
 	}
-	k.checkRebuild(ctx, old, next, i, diags)
 
-	disk := cmp.Or(k.site.api.RebuiltDisks(ctx, i), old.OverwrittenDisk.ValueString())
+	// The apply plans again, and Terraform refuses it if a known attribute then has another value.
+	disk := cmp.Or(k.checkRebuild(ctx, old, next, i, diags), formerDisk(old, next))
+	next.OverwrittenDisk = types.StringUnknown()
+	if disk != "" {
+		next.OverwrittenDisk = types.StringValue(disk)
+	}
+	disk = cmp.Or(disk, next.RootDisk.ValueString(), machine.UnnamedDisk)
 	diags.AddWarning(fmt.Sprintf("A rebuild of %s will overwrite %s", i.NodeName(), disk),
 		"An update in place keeps its other disks. If the plan replaces the instance, as with -replace, all are erased.")
 
 	next.State, next.Power, next.ImageURL = types.StringUnknown(), types.StringUnknown(), types.StringUnknown()
-	next.Deployed = types.BoolValue(true)
+	next.Deployed, next.Drifted = types.BoolValue(true), types.BoolValue(false)
 	if !next.IP.Equal(old.IP) {
 		next.Addresses = types.ListUnknown(types.StringType)
+	}
+}
+
+// needsRootDisk reports whether the conductor takes an instance without its root_disk for another one.
+func (k instances) needsRootDisk(ctx context.Context, m *instanceModel, i *machine.Instance) bool {
+	d := m.deployment()
+	d.RootDisk = ""
+	return m.WriteOnlyVersion.IsNull() && k.site.api.Difference(ctx, i, d) != nil
+}
+
+// warnOfDrift plans nothing, because a provider cannot see whether ignore_changes is meant to keep the machine.
+func warnOfDrift(m *instanceModel, diags *diag.Diagnostics) {
+	const advice = "The plan leaves it alone. To reinstall it in place, set rebuild = true"
+	if m.Drifted.ValueBool() {
+		diags.AddWarning(m.Node.ValueString()+" was rebuilt with other arguments", advice+", and raise user_data_wo_version.")
+	} else if !m.hasSystem() {
+		diags.AddWarning("The last rebuild of "+m.Node.ValueString()+" has failed", advice+".")
 	}
 }
 

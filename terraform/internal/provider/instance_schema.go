@@ -41,7 +41,7 @@ func (instances) Schema(ctx context.Context, _ resource.SchemaRequest, r *resour
 		"provision_state": computed, "power_state": computed, "image_url": computed,
 		"addresses": computedList, "macs": computedList,
 		"hardware": schema.ObjectAttribute{Computed: true, AttributeTypes: hardwareTypes},
-		"deployed": schema.BoolAttribute{Computed: true},
+		"deployed": schema.BoolAttribute{Computed: true}, "drifted": schema.BoolAttribute{Computed: true},
 	}
 }
 

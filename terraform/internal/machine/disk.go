@@ -1,0 +1,78 @@
+// Copyright 2026 The Ferrite Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package machine
+
+import (
+	"context"
+	"fmt"
+	"regexp"
+	"strings"
+
+	"ferrite/client"
+	"ferrite/internal/rootdevice"
+	"ferrite/node"
+)
+
+// UnnamedDisk describes the root disk where nothing says which that is.
+const UnnamedDisk = "the root disk"
+
+// A disk is described as in the conductor's answers and in the states of all releases: by rootdevice.Label.
+var serialInLabel = regexp.MustCompile(`^[^;]*[ (]serial ([^;]+)\)$`)
+
+// isSameDisk compares two descriptions. A serial number decides, because names change between boots.
+func isSameDisk(a, b string) bool {
+	ofA, ofB := serialInLabel.FindStringSubmatch(a), serialInLabel.FindStringSubmatch(b)
+	if ofA == nil || ofB == nil {
+		return a != "" && a == b
+	}
+	return strings.EqualFold(ofA[1], ofB[1])
+}
+
+// WrittenDisk describes the disk of the node's image. It returns the presumed one unless the node's record contradicts that.
+func (i *Instance) WrittenDisk(presumed string) string {
+	record := node.Node{DriverInternalInfo: i.Node.DriverInternalInfo}
+	written, _ := record.WrittenDisk()
+	label := rootdevice.Label(written.Identity)
+	if written.Identity["serial"] == nil || isSameDisk(label, presumed) {
+		return presumed
+	}
+	return label
+}
+
+// usualDisk describes the disks that a rebuild without a RootDisk would or may change.
+func (a *API) usualDisk(ctx context.Context, i *Instance, r Reinstallation) string {
+	if i.Node.Maintenance || i.Node.Protected { // no disk is written, and the dry run says why
+		return r.FormerDisk
+	}
+
+	image := client.Deployment{Image: r.Image, Checksum: r.Checksum, Format: r.Format, Fresh: true}
+	request := client.JobRequest{
+		Selector: i.Node.UUID, Verb: "provision", Target: node.VerbRebuild, Args: map[string]any{"deployment": image},
+	}
+	plan, err := ask(ctx, a, func() (*client.Plan, error) { return a.Client.Plan(ctx, request) })
+
+	var disks []string
+	if err == nil && len(plan.Groups) > 0 {
+		for _, d := range plan.Groups[0].Disks {
+			if d.Fate != client.DiskSpared {
+				disks = append(disks, rootdevice.Label(map[string]any{
+					"name": d.Name, "size": d.SizeBytes, "tran": d.Transport, "model": d.Model, "serial": d.Serial,
+				}))
+			}
+		}
+	}
+
+	hints, _ := rootdevice.HintsInForce(i.Node.Properties, i.Node.InstanceInfo).(map[string]any)
+	serial, _ := hints["serial"].(string)
+	switch {
+	case disks != nil:
+		return strings.Join(disks, "; ")
+	case serial != "":
+		return "the disk of root_device (serial " + serial + ")"
+	case hints != nil:
+		return fmt.Sprint("the disk of root_device ", hints)
+	default:
+		return UnnamedDisk
+	}
+}
