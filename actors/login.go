@@ -7,12 +7,14 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"sync"
 	"time"
 
 	"github.com/asynkron/protoactor-go/actor"
 
 	"ferrite/actors/internal/operation"
 	"ferrite/bmc"
+	"ferrite/internal/shared/lockout"
 	"ferrite/node"
 )
 
@@ -27,6 +29,39 @@ const driverProofTime = 20 * time.Second
 
 // errProofTime is the error when proofTime expires.
 var errProofTime = fmt.Errorf("no success within %s", proofTime)
+
+// errTrialsSpent stands for a trial that was left out, because one more refusal could lock the account.
+var errTrialsSpent = errors.New("two new logins were refused within an hour, and a third could lock the account")
+
+// refusedTrials holds the lockout.Budget of each *seat whose trials were refused within lockout.Window. The record counts only the
+// refusals of its own login, and a driver forgets a login that no node uses.
+var refusedTrials sync.Map
+
+// tryLogin runs a trial within the node's budget of refusals. A node has one trial at a time.
+func (s *seat) tryLogin(trial func() error) error {
+	stored, _ := refusedTrials.Load(s)
+	budget, _ := stored.(lockout.Budget)
+	if budget.Spent(time.Now().UnixNano()) {
+		return fmt.Errorf("%w before %s", errTrialsSpent, time.Unix(0, budget[0]).UTC().Format(time.RFC3339))
+	}
+
+	err := trial()
+	switch {
+	case err == nil:
+		refusedTrials.Delete(s)
+	case bmc.Denied(err) && !untried(err):
+		budget.Spend(time.Now().UnixNano(), 1)
+		refusedTrials.Store(s, budget)
+		time.AfterFunc(lockout.Window, func() { refusedTrials.CompareAndDelete(s, budget) })
+	}
+	return err
+}
+
+// vetoOfSpentTrials answers errTrialsSpent.
+func vetoOfSpentTrials(err error) (node.Kind, string) {
+	return node.Conflict, fmt.Sprintf("The new login was not tried, so nothing was changed: %v. "+
+		"Try again then, or set maintenance to store the login without trying it.", err)
+}
 
 // proved ends the trial of a new login.
 type proved struct{ c *call }
@@ -49,7 +84,7 @@ func (a *nodeActor) newLogin(q *call, m node.UpdateNode, changed *node.Node) boo
 
 // prove tries the new login before the old one is dropped (L3), and hands the PATCH back with the verdict.
 func (a *nodeActor) prove(c actor.Context, q *call, m node.UpdateNode, changed *node.Node) {
-	f, self, old := a.f, c.Self(), a.n
+	f, self, old, s := a.f, c.Self(), a.n, a.seat
 	if !f.running.begin() {
 		q.answer(nil, errDraining(q.msg, a.uuid))
 		return
@@ -59,9 +94,9 @@ func (a *nodeActor) prove(c actor.Context, q *call, m node.UpdateNode, changed *
 	go func() {
 		defer f.running.end()
 		if m.SwitchesDriver {
-			m.Veto = f.vetoOfDriver(changed)
+			m.VetoKind, m.Veto = f.vetoOfDriver(s, changed)
 		} else {
-			m.VetoKind, m.Veto = f.vetoOfLogin(old, changed)
+			m.VetoKind, m.Veto = f.vetoOfLogin(s, old, changed)
 		}
 		q.msg = m
 		f.system.Root.Send(self, &proved{q})
@@ -69,25 +104,33 @@ func (a *nodeActor) prove(c actor.Context, q *call, m node.UpdateNode, changed *
 }
 
 // vetoOfDriver refuses a new driver that cannot read the BMC. Which machine it finds there is judged after the change (I2).
-func (f *Fleet) vetoOfDriver(changed *node.Node) string {
+func (f *Fleet) vetoOfDriver(s *seat, changed *node.Node) (node.Kind, string) {
 	defer f.catch(new(error), "the trial of a driver failed in our own code", "node", changed.UUID)
 	ctx, cancel := context.WithTimeout(bmc.Insist(f.ctx), driverProofTime)
 	defer cancel()
 
-	_, err := f.driver(changed, "power").Identifier.ReadIdentity(ctx, changed)
-	if err == nil {
-		return ""
+	err := s.tryLogin(func() error {
+		_, err := f.driver(changed, "power").Identifier.ReadIdentity(ctx, changed)
+		return err
+	})
+	switch {
+	case err == nil:
+		return "", ""
+	case errors.Is(err, errTrialsSpent):
+		return vetoOfSpentTrials(err)
 	}
-	return fmt.Sprintf("Driver %s cannot read the BMC, so nothing was changed (%v). Repeat the change with the address, login or "+
+	return node.Invalid, fmt.Sprintf("Driver %s cannot read the BMC, so nothing was changed (%v). Repeat the change with the address, login or "+
 		"other driver_info that it needs, or set maintenance to store it without trying it.", changed.Driver, err)
 }
 
 // vetoOfLogin refuses a login only when the BMC refuses it and still takes the old one, or when it could not be asked. A BMC that does
 // not answer says nothing about either.
-func (f *Fleet) vetoOfLogin(old, changed *node.Node) (node.Kind, string) {
-	switch err := f.refusedLogin(f.driver(old, "power"), old, changed); {
+func (f *Fleet) vetoOfLogin(s *seat, old, changed *node.Node) (node.Kind, string) {
+	switch err := f.refusedLogin(s, f.driver(old, "power"), old, changed); {
 	case err == nil:
 		return "", ""
+	case errors.Is(err, errTrialsSpent):
+		return vetoOfSpentTrials(err)
 	case untried(err):
 		return node.Conflict, fmt.Sprintf("Whether the new login is better than the present one could not be found out, so nothing was changed (%v). "+
 			"Try again in a minute, or set maintenance to store the login without trying it.", err)
@@ -105,12 +148,16 @@ func untried(err error) bool {
 }
 
 // refusedLogin is the BMC's refusal of the changed login, if the old one still works, or why it could not be tried.
-func (f *Fleet) refusedLogin(d *bmc.Driver, old, changed *node.Node) error {
+func (f *Fleet) refusedLogin(s *seat, d *bmc.Driver, old, changed *node.Node) error {
 	defer f.catch(new(error), "the trial of a login failed in our own code", "node", old.UUID) // a panic refuses nothing
 	ctx, cancel := context.WithTimeoutCause(bmc.Insist(f.ctx), proofTime, errProofTime)        // somebody may have changed the BMC just now
 	defer cancel()
-	_, err := d.Power.PowerState(ctx, changed)
+	err := s.tryLogin(func() error {
+		_, err := d.Power.PowerState(ctx, changed)
+		return err
+	})
 	switch {
+	case errors.Is(err, errTrialsSpent): // if the present login fails, the new one is stored whatever its trial would show
 	case untried(err):
 		return err
 	case !bmc.Denied(err):

@@ -8,8 +8,10 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 	"strings"
 	"testing"
+	"time"
 
 	"ferrite/bmc"
 	"ferrite/internal/bubble"
@@ -112,4 +114,49 @@ func TestANewLoginIsTriedBeforeTheOldOneIsDropped(t *testing.T) { // L3
 			})
 		})
 	}
+}
+
+func TestAtMostTwoTrialsAreRefusedInAnHour(t *testing.T) { // L3
+	bubble.Test(t, func(t *testing.T) {
+		d := &door{password: "right"}
+		w := newWorld(t, func(c *Config) {
+			drv := c.Drivers["ipmitool"]
+			drv.NewLogin = func(_, _ *node.Node) bool { return true }
+			drv.Power = d
+		})
+		d.machine = w.m
+		id := w.create(func(n *node.Node) { n.DriverInfo["ipmi_password"] = "right" })
+		w.must(id, node.SetProvision{Verb: "manage"})
+		w.wait(id, "manageable", func(n *node.Node) bool { return n.ProvisionState == node.Manageable && idle(n) })
+		patch := func(password string, wanted node.Kind, isTried bool) {
+			t.Helper()
+			d.set(func() { d.tried = nil })
+			n, _ := w.store.Node(id)
+			want := n.Clone()
+			want.DriverInfo = node.With(n.DriverInfo, "ipmi_password", password)
+			_, err := w.do(id, node.UpdateNode{Base: n.Outer, Want: want, Changed: []string{"driver_info"}})
+
+			if e, refused := errors.AsType[*node.Error](err); refused && e.Kind != wanted || !refused && wanted != "" {
+				t.Fatalf("%s was answered with %v, wanted %q", password, err, wanted)
+			}
+			d.set(func() {
+				if slices.Contains(d.tried, password) != isTried {
+					t.Errorf("for %s, the BMC saw %q", password, d.tried)
+				}
+			})
+		}
+
+		patch("stale", node.Invalid, true)
+		patch("right", "", true) // an accepted login ends the count
+		patch("stale", node.Invalid, true)
+		patch("older", node.Invalid, true)
+		time.Sleep(59 * time.Minute)
+		patch("stale", node.Conflict, false)
+
+		time.Sleep(2 * time.Minute)
+		patch("stale", node.Invalid, true)
+		patch("stale", node.Invalid, true)
+		d.set(func() { d.password = "changed" })
+		patch("changed", "", false) // there is no working login to protect
+	})
 }

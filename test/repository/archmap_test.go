@@ -120,7 +120,7 @@ var house = map[string]place{
 	"sim/simtest":               {1, []string{"internal/memnet", "sim", "sim/redfish"}, "simulated BMCs for the length of a test"},
 	"sim/agents":                {1, []string{"sim"}, "a machine's disk and ramdisk, behind its BMC; shares nothing with deploy/agent, so that each is a referee of the other"},
 
-	"actors":                        {2, append([]string{"node/rules"}, contracts...), "steps the rules, commits, acts; peers meet through interfaces that the user declares"},
+	"actors":                        {2, append([]string{"node/rules", "internal/shared/lockout"}, contracts...), "steps the rules, commits, acts; peers meet through interfaces that the user declares"},
 	"actors/internal/sweep":         {2, append([]string{"node/rules"}, contracts...), "asks the rules which readings they need, and decides nothing"},
 	"actors/internal/*":             {2, contracts, "the parts of the actors that need no actor: the power sweep, permits, commands to a BMC, the allocator"},
 	"fleet/bulk":                    {2, append([]string{"internal/shared/pace"}, contracts...), "runs bulk jobs from their records; the API sends each request for it"},
