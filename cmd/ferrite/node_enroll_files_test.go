@@ -5,6 +5,7 @@ package main
 
 import (
 	"bytes"
+	"os"
 	"strings"
 	"testing"
 
@@ -46,4 +47,25 @@ func TestEnrollFromAPipeWarnsAndChecksLikeTheAction(t *testing.T) {
 	require.NoError(t, err)
 	assert.Subset(t, n.Extra, map[string]any{"rack": "a", "Rack": "b"})
 	assert.Contains(t, n.DriverInfo, "IPMI_Port")
+}
+
+func TestRepeatingAnEnrollmentAddsTheMachinesWithLateLeases(t *testing.T) {
+	api, _ := conductorWithNodes(t, 0)
+	t.Chdir(t.TempDir())
+	const early, late = "0 3c:ec:ef:00:00:01 127.9.0.1 * *\n", "0 3c:ec:ef:00:00:02 127.9.0.2 * *\n"
+	require.NoError(t, os.WriteFile("sheet.csv", []byte("Host,IPMI MAC,User,Password\nn1,3CECEF000001,a,b\nn2,3CECEF000002,a,b\n"), 0o600))
+	require.NoError(t, os.WriteFile("leases", []byte(early), 0o600))
+	const enroll = "node enroll --file sheet.csv --leases leases"
+
+	assert.Contains(t, transcript(enroll+" --dry-run"), "n2 would fail: no lease for 3c:ec:ef:00:00:02\n1 new, 0 already")
+	assert.Regexp(t, "(?s)^1\n.*enrolled: n1\n.*n2 failed: no lease for 3c:ec:ef:00:00:02", transcript(enroll))
+
+	require.NoError(t, os.WriteFile("leases", []byte(early+late), 0o600))
+	assert.Regexp(t, "(?ms)\\A0\n.*^enrolled: n2\n", transcript(enroll))
+	n, err := api.GetNode(t.Context(), "n2")
+	require.NoError(t, err)
+	assert.Equal(t, "127.9.0.2", n.DriverInfo["ipmi_address"])
+
+	assert.Regexp(t, "^2\n.*--leases: sheet.csv: line 1 is no lease", transcript("node enroll --file sheet.csv --leases sheet.csv"))
+	assert.Regexp(t, "^2\n.*--leases needs --file", transcript("node enroll --update sheet.csv --leases leases"))
 }

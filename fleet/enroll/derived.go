@@ -18,7 +18,7 @@ import (
 
 // isDerived reports whether a column is turned into other fields, or into another part of the arrival.
 func isDerived(key string) bool {
-	return IsAddressKey(key) || key == "in_use" || key == "traits" || key == "maintenance_reason" || key == "serial" || key == StampColumn
+	return IsAddressKey(key) || holdsBMCMAC(key) || slices.Contains([]string{"in_use", "traits", "maintenance_reason", "serial", StampColumn}, key)
 }
 
 // words returns a scalar as text, and a list with blanks between its items.

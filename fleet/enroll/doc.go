@@ -6,7 +6,8 @@
 //
 // # Usage
 //
-// [FromRanges], [Mapping.ReadFile] and [Import.Records] return records. [Plan] validates them by the API's own tables and the drivers' own rules, and
+// [FromRanges], [Mapping.ReadFile] and [Import.Records] return records, and [UseLeases] adds a lease file.
+// [Plan] validates them by the API's own tables and the drivers' own rules, and
 // compares them with one another and with the enrolled nodes. [PatchValue] applies the same rules to one value. The package sends no request:
 // [Machine.Arrival] is what the conductor gets, and package intake decides what that writes.
 //

@@ -76,7 +76,7 @@ func TestProblemsAreNamed(t *testing.T) {
 		{"name,bmc,password\na,x,pass,word", "no heading"},
 		{"name,bmc\na b,x", "invalid name"},
 		{"name,bmc\na,", "address is missing"},
-		{"name,bmc,Room,iDRAC MAC,Notes\na,x,1,2,\nb,y,,,3\nc,z", `f.csv:1: unknown columns "idrac_mac","notes","room"`},
+		{"name,bmc,Room,iDRAC MAC,Notes\na,x,1,2,\nb,y,,,3\nc,z", `f.csv:1: unknown columns "notes","room"`},
 		{"name,mac,MAC", "like mac1 and mac2"},
 		{"PK\x03\x04\x14\x00", "found a workbook"},
 		{"\xd0\xcf\x11\xe0\xa1\xb1", "found a workbook"},

@@ -46,7 +46,7 @@ const howToFree = `"ferrite node set NAME retired=false maintenance=false" decla
 // than the node, so it marks one that has been taken as free only if the user has allowed that (F4).
 func (m *Machine) planProtection(e *Enrolled, allowed bool) {
 	switch {
-	case m.InUse == "":
+	case m.InUse == "" || m.Refusal != nil:
 	case e == nil:
 		m.Warnings = append(m.Warnings, fmt.Sprintf("in use (%s), so the node stays in state enroll, retired and in maintenance; %s", m.InUse, howToFree))
 	case e.showsUse(m.InUse):

@@ -25,6 +25,8 @@ var (
 	webPage       = regexp.MustCompile(`(?i)\.(html?|cgi|asp|php)($|[?#])|/#`)
 )
 
+func isPlaceholder(text string) bool { return placeholder.MatchString(strings.ToLower(text)) }
+
 func infoKey(reach node.Reach, short string) string {
 	return reach.Key(loginKeys[short])
 }
@@ -49,7 +51,7 @@ func checkAddress(address, endpoint string, reach node.Reach) error {
 	_, notNetwork := netip.ParsePrefix(address)
 	var wanted string
 	switch metal3, system := metal3Address.FindStringSubmatch(address), systemPath.FindStringSubmatch(address); {
-	case placeholder.MatchString(strings.ToLower(address)):
+	case isPlaceholder(address):
 		wanted = "the address of the BMC, not a placeholder"
 	case notNetwork == nil:
 		wanted = "the address of one BMC, not that of a network"
@@ -101,7 +103,7 @@ func checkLogin(n *node.Node, drivers node.Drivers) error {
 		if other := keyOfOtherDriver(n.DriverInfo, "bmc", drivers, reach); other != "" {
 			return fmt.Errorf("the BMC address is in %s, which driver %s does not read: choose the driver with --driver or the column driver", other, n.Driver)
 		}
-		return errors.New("the BMC address is missing: wanted --bmc or the column bmc")
+		return errors.New("the BMC address is missing: wanted --bmc or the column bmc, or --leases with the column bmc_mac")
 	}
 	if err := checkAddress(address, drivers.Endpoint(n), reach); err != nil {
 		return err

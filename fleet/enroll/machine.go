@@ -49,7 +49,7 @@ type Machine struct {
 
 	// Protection holds the requests that mark an enrolled node as in use, with paths below the node's.
 	Protection []intake.Request
-	Refusal    error // why the node cannot be marked, although the user has allowed it. This machine fails, and the others go on
+	Refusal    error // why its lease is of no use, or why its node cannot be marked although the user has allowed it. This machine fails, and the others go on
 
 	notMarked               string // why the enrolled node does not get the mark that the input gives it
 	file                    *input
@@ -59,6 +59,7 @@ type Machine struct {
 	lacksBMC, lacksPassword bool
 	outlets                 outlets.Place
 	addsBMC                 bool // its node was enrolled without one
+	leased                  bool // the address of its BMC is from a lease
 }
 
 // MACs returns the addresses of Ports.
@@ -113,6 +114,7 @@ func newMachine(r Record, defaults map[string]any, drivers node.Catalog) (*Machi
 	}
 	fields.overlay(row)
 	m.Body, m.Warnings = fields, append(m.Warnings, fields.warnings(reach)...)
+	m.readLease(r, reach)
 	if err := cmp.Or(checkCreatable(fields), m.tolerated(fields.checkHints()), m.readDerived(r, defaults)); err != nil {
 		return nil, err
 	}
@@ -146,6 +148,8 @@ func (m *Machine) readLogin(r Record, row body, n *node.Node, drivers node.Catal
 		}
 	}
 	switch {
+	case m.Refusal != nil:
+		return nil
 	case r.noBMC != "" && n.DriverInfo[reach.Address] == nil:
 		m.lacksBMC, m.Warnings = true, append(m.Warnings, "the file has no BMC address, so the node stays in state enroll: "+r.noBMC)
 		return nil

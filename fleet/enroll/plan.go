@@ -88,15 +88,20 @@ func Plan(records []Record, defaults map[string]any, enrolled []Enrolled, driver
 			found.add(r.Source, err.Error())
 			continue
 		}
+		var enrolledBMC string
+		if e := existing["name "+m.Name]; e != nil {
+			enrolledBMC = bmcOf(e)
+		}
+		m.checkLease(enrolledBMC, existing["BMC "+m.BMC])
 		id := strings.ToLower(textOf(m.Body, "uuid"))
 		if e := existing["UUID "+id]; e != nil && m.Origin != nil {
 			m.UUID = e.UUID
 		} else if e := existing["name "+m.Name]; e != nil && m.Origin == nil {
 			m.UUID, m.WasVerified = e.UUID, e.State != node.Enroll && e.State != node.Verifying
-			if r.noBMC != "" && bmcOf(e) == "" && m.BMC != "" && e.State == node.Enroll && e.Power == m.power {
+			if r.noBMC != "" && enrolledBMC == "" && m.BMC != "" && e.State == node.Enroll && e.Power == m.power {
 				m.addsBMC = true
-			} else if bmcOf(e) != m.BMC && !m.lacksBMC {
-				found.add(m.Source, fmt.Sprintf("name %s belongs to an enrolled node with BMC %s, not %s", m.Name, cmp.Or(bmcOf(e), "none"), cmp.Or(m.BMC, "none")))
+			} else if enrolledBMC != m.BMC && !m.lacksBMC {
+				found.add(m.Source, fmt.Sprintf("name %s belongs to an enrolled node with BMC %s, not %s", m.Name, cmp.Or(enrolledBMC, "none"), cmp.Or(m.BMC, "none")))
 				found.advice = `to correct enrolled nodes, use "ferrite node enroll --update FILE", or "ferrite node set NAME bmc=ADDRESS" (or bmc_port=PORT)`
 			}
 		}

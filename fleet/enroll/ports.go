@@ -7,9 +7,9 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
-	"net"
 	"strings"
 
+	"ferrite/fleet/enroll/internal/leases"
 	"ferrite/internal/cell"
 	"ferrite/inventory"
 	"ferrite/inventory/wire"
@@ -38,11 +38,11 @@ func (m *Machine) addPorts(value any) (err error) {
 		}
 	case map[string]any:
 		text, _ := v["address"].(string)
-		mac, err := net.ParseMAC(text)
-		if err != nil || len(mac) != 6 {
+		mac := leases.ParseMAC(text)
+		if mac == "" {
 			return fmt.Errorf("wanted a MAC address like 52:54:00:12:34:56, found %.40q", text)
 		}
-		port := node.With(v, "address", mac.String())
+		port := node.With(v, "address", mac)
 		m.Ports = append(m.Ports, port)
 		return wire.Ports.Create(&inventory.Port{}, node.With(port, "node_uuid", anyNode), wire.MaxMinor)
 	default:

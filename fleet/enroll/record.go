@@ -14,6 +14,7 @@ import (
 	"regexp"
 	"strings"
 
+	"ferrite/fleet/enroll/internal/leases"
 	"ferrite/fleet/enroll/internal/workbook"
 	"ferrite/internal/hostrange"
 	"ferrite/internal/prose"
@@ -38,6 +39,7 @@ type Record struct {
 	file      *input         // nil unless it comes from a file
 	assumed   map[string]any // see foreign.Machine
 	noBMC     string         // see foreign.Format
+	leases    leases.Table   // nil = BMCs are not looked up
 }
 
 // input is what the records of a file share.

@@ -7,13 +7,13 @@ import (
 	"cmp"
 	"fmt"
 	"maps"
-	"net"
 	"net/netip"
 	"regexp"
 	"slices"
 	"strconv"
 	"strings"
 
+	"ferrite/fleet/enroll/internal/leases"
 	"ferrite/internal/prose"
 )
 
@@ -163,10 +163,7 @@ func each(values []string, test func(word string) bool) bool {
 
 func isNoDriver(value string) bool { return !driverName.MatchString(value) }
 
-func isMAC(word string) bool {
-	mac, err := net.ParseMAC(word)
-	return err == nil && len(mac) == 6
-}
+func isMAC(word string) bool { return leases.ParseMAC(word) != "" }
 
 func isIP(word string) bool {
 	_, err := netip.ParseAddr(word)
@@ -212,7 +209,9 @@ func (g guesser) setting(key string, values []string) (field, remark string) {
 	switch {
 	case LooksSecret(key):
 		return "", ""
-	case reader != "":
+	case ofBMC && strings.Contains(key, "mac") && each(values, isMAC):
+		return "bmc_mac", "--leases finds the BMC by it"
+	case reader != "" && !strings.Contains(key, "_mac"): // see Key
 		return reader + "." + foldedPath(key), "there it takes effect"
 	case (choosesDisk(key) || key == "disk") && each(values, begins("/dev/disk/by-path/")):
 		return "properties.root_device.by_path", disk
@@ -220,7 +219,7 @@ func (g guesser) setting(key string, values []string) (field, remark string) {
 		return "properties.root_device.name", disk
 	case diskHeading.MatchString(noteName(key)):
 		return "properties.root_device.serial", disk + "; wwn, model or size can replace serial"
-	case !ofBMC && strings.Contains(key, "mac") && each(values, isMAC):
+	case strings.Contains(key, "mac") && each(values, isMAC):
 		return g.unused("mac"), "each address becomes a port"
 	case !slices.ContainsFunc(values, isNoDriver):
 		return "driver", ""

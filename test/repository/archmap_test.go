@@ -130,6 +130,7 @@ var house = map[string]place{
 	"fleet/drift":                   {2, contracts, "keeps baselines and compares nodes with them; its caller supplies the readers of BMCs"},
 	"fleet/enroll":                  {2, append([]string{"internal/shared/outlets"}, contracts...), "reads lists of machines and checks them by the tables of the API; it sends nothing"},
 	"fleet/enroll/intake":           {1, append([]string{"inventory/wire"}, rules...), "what enrolling and a takeover write next; pure, so that the search of the rules can play it"},
+	"fleet/enroll/internal/leases":  {1, nil, "reads the lease files of DHCP servers"},
 	"fleet/enroll/export":           {2, append([]string{"fleet/enroll"}, contracts...), "writes nodes in the columns that enroll reads"},
 	"httpapi":                       {2, append([]string{"internal/shared/pace"}, contracts...), "reads the replica, hands commands over; it does not know that actors exist"},
 	"cluster/routing":               {2, append([]string{"internal/shared/outlets", "cluster"}, contracts...), "a node's owner follows from the live members; it reaches the actors through an interface"},

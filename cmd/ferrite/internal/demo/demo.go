@@ -72,7 +72,7 @@ With --conductors 3, three processes share the machines. Keys kill one (SIGKILL)
 the takeover. Without a terminal, --kill-after does that once, and the status is printed every 5 s.
 
 If a machine's power differs from its record, the demo updates the record. With --force-power-state-during-sync it switches
-the machine back, as Ironic and "ferrite serve" do by default.`, demoSpare, demoSiteAt),
+the machine back, as Ironic and "ferrite serve" do by default.`, demoSpare+demoDelivered, demoSiteAt),
 		Example: "  ferrite demo\n" +
 			"  ferrite demo --bmcs 1000 --for 60s\n" +
 			"  ferrite demo --conductors 3\n" +
@@ -145,7 +145,7 @@ func (d *demo) run(ctx context.Context) (err error) {
 	if d.o.conductors > 1 {
 		who = fmt.Sprintf("%d conductors", d.o.conductors)
 	}
-	d.say("Ferrite %s demo: %s and %d simulated machines, all on this computer; nothing is kept.", d.env.Version, who, d.o.bmcs+demoSpare)
+	d.say("Ferrite %s demo: %s and %d simulated machines, all on this computer; nothing is kept.", d.env.Version, who, d.o.machines())
 	began := time.Now()
 	defer func() { err = errors.Join(err, d.end()) }()
 	if err := d.start(ctx); err != nil {
@@ -153,6 +153,9 @@ func (d *demo) run(ctx context.Context) (err error) {
 	}
 	if err := d.enroll(ctx); err != nil {
 		return stopped(ctx, err)
+	}
+	if err := d.deliver(); err != nil {
+		return fmt.Errorf("the files of the delivered rack: %w", err)
 	}
 	d.introduce(time.Since(began))
 	if d.cluster != nil {

@@ -39,7 +39,7 @@ func (d *demo) sessions() int {
 
 func (d *demo) startSim() error {
 	cfg := sim.Defaults()
-	cfg.BMCs, cfg.Hardware = d.o.bmcs+demoSpare, demoHardware
+	cfg.BMCs, cfg.Hardware = d.o.machines(), demoHardware
 	// Nested, because another demo may take the control port between the probe and its use.
 	var bmcsErr error
 	_, err := d.free("the BMCs' control API", "sim-control", d.o.control, func(control string) error {

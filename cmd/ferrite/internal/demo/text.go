@@ -27,7 +27,7 @@ func (d *demo) introduce(took time.Duration) {
 			on++
 		}
 	}
-	first, last := d.fleet.Addr(d.o.bmcs), d.fleet.Addr(d.fleet.Len()-1)
+	first, last := d.fleet.Addr(d.o.bmcs), d.fleet.Addr(d.o.bmcs+demoSpare-1)
 	d.say("")
 	d.say("%s after %.1f s: %d machines are available, %d of them on.", d.colour.Paint(ui.Bold, "Ready"), took.Seconds(), d.o.bmcs-(written-from), on)
 	if d.o.bmcs > inspected {
@@ -37,6 +37,7 @@ func (d *demo) introduce(took time.Duration) {
 		d.say("An agent has cleaned %s, and installed %s from %s.", nodesOf(from, to), nodesOf(from, written), demoImage)
 	}
 	d.say("%d more BMCs wait for you to enroll: %s to %s, port %d, user admin, password password.", demoSpare, first.Addr(), last.Addr(), first.Port())
+	d.say("A delivered rack of %d waits too, with %s and %s in %s.", demoDelivered, deliverySheet, deliveryLeases, d.delivered(""))
 	d.say("")
 	rows := [][2]string{{"API", d.apiURL()}, {"NATS", d.natsURL()}, {"BMCs' control", "http://" + d.fleet.ControlAddr()}, {"metrics", d.apiURL() + "/metrics"}, {"images", d.site.url + "/images/" + demoImage}}
 	if d.cluster != nil {
@@ -60,7 +61,7 @@ func (d *demo) introduce(took time.Duration) {
 	}
 	d.say("")
 	d.say("Try, in another terminal:")
-	for _, t := range slices.Concat(d.installs(), d.hardware(), d.baselines(), d.tries(), d.consoles()) {
+	for _, t := range slices.Concat(d.installs(), d.hardware(), d.baselines(), d.deliveries(), d.tries(), d.consoles()) {
 		d.say("  %s", d.colour.Paint(ui.Dim, "# "+t.why))
 		d.say("  %s", t.command)
 	}

@@ -32,7 +32,7 @@ type enrollment struct {
 	ironic                                 ironicFlags
 	update                                 updateFlags
 	file, bmcs, driver, user, passwordFile string
-	port                                   string
+	port, leases                           string
 	mapping                                enroll.Mapping
 	set, columns                           []string
 	dryRun                                 bool
@@ -49,9 +49,12 @@ func newEnroll(a *cmdutil.API) *cobra.Command {
 		Long: `Create nodes and their ports from host ranges, or from a CSV, .xlsx, YAML or JSON file. NetBox's export of devices,
 Bifrost's inventory, instackenv.json, MAAS's machine list and BareMetalHost manifests with their Secrets are read as they are.
 
-Columns: name, bmc, bmc_port, bmc_user, bmc_password, mac, ip (like 10.0.0.7/24), gateway, dns, bond, bond_mode, vlan, serial, traits,
+Columns: name, bmc, bmc_mac, bmc_port, bmc_user, bmc_password, mac, ip (like 10.0.0.7/24), gateway, dns, bond, bond_mode, vlan, serial, traits,
 in_use, any field of a node such as driver, members such as extra.rack or properties.root_device.serial, and keys of a driver such as
 ipmi_cipher_suite. Flags give the values that the file leaves out. Verification compares serial with the BMC's.
+
+--leases finds each BMC without an address by its bmc_mac, in the lease file of dnsmasq or Kea. A row without exactly one valid
+lease fails, and the others go on. See docs/guides/RACK.md.
 
 A machine that the file shows as in use stays in state enroll, retired and in maintenance, so that it is not erased.
 Only --ignore-columns in_use takes all machines as free. A doubtful column like Status only warns if --ignore-columns names it.
@@ -67,6 +70,7 @@ maintenance in Ironic, and active ones are adopted without a reboot. See docs/gu
 		Example: "  ferrite node enroll 'r07n[01-40]' --bmc '10.1.7.[1-40]' --bmc-user admin --bmc-password-file pw --wait\n" +
 			"  ferrite node enroll --file rack7.csv --driver redfish --set extra.rack=r07 --dry-run\n" +
 			"  ferrite node enroll --file assets.xlsx --column 'Mgmt IP=bmc' --ignore-other-columns --bmc-password-file pw --dry-run\n" +
+			"  ferrite node enroll --file delivery.csv --leases /var/lib/kea/kea-leases4.csv\n" +
 			"  ferrite node enroll --update nodes.csv --dry-run\n" +
 			"  ferrite node enroll --from-ironic http://ironic.example:6385 --bmc-passwords nodes.tsv --dry-run",
 		RunE: func(c *cobra.Command, args []string) error { return e.enroll(c, a, args) },
@@ -74,6 +78,7 @@ maintenance in Ironic, and active ones are adopted without a reboot. See docs/gu
 	f := c.Flags()
 	f.StringVarP(&e.file, "file", "f", "", "CSV, .xlsx, YAML or JSON file of machines; - = standard input")
 	f.StringVar(&e.bmcs, "bmc", "", "BMC addresses as a host range, in the order of the names")
+	f.StringVar(&e.leases, "leases", "", "IPv4 lease `file` of dnsmasq or Kea, in which BMCs are found by the column bmc_mac")
 	f.StringVar(&e.port, "bmc-port", "", "IPMI port of the BMCs, if it is not 623")
 	f.StringVar(&e.driver, "driver", "ipmi", "hardware type")
 	f.StringVar(&e.user, "bmc-user", "", "user of the BMCs")
@@ -175,6 +180,9 @@ func (e *enrollment) records(stdin io.Reader, args []string) ([]enroll.Record, e
 	if e.file == "" && (len(e.columns) > 0 || e.mapping.IgnoreOthers) {
 		return nil, errors.New("--column and --ignore-other-columns need --file")
 	}
+	if e.leases != "" && (e.file == "" || e.update.file != "") {
+		return nil, errors.New("--leases needs --file")
+	}
 	if e.ironic != (ironicFlags{}) {
 		if e.ironic.url == "" || e.file != "" || e.bmcs != "" {
 			return nil, errors.New("--keep-available, --bmc-passwords and the --ironic-* flags need --from-ironic, which takes neither --file nor --bmc")
@@ -197,7 +205,7 @@ func (e *enrollment) records(stdin io.Reader, args []string) ([]enroll.Record, e
 	return enroll.FromRanges(names, e.bmcs)
 }
 
-func (e *enrollment) readFile(stdin io.Reader) ([]enroll.Record, error) {
+func (e *enrollment) readFile(stdin io.Reader) (records []enroll.Record, err error) {
 	for _, pair := range e.columns {
 		at := strings.LastIndexByte(pair, '=')
 		if at < 0 {
@@ -208,9 +216,18 @@ func (e *enrollment) readFile(stdin io.Reader) ([]enroll.Record, error) {
 		}
 	}
 	if e.file == "-" {
-		return e.mapping.Read("stdin", stdin)
+		records, err = e.mapping.Read("stdin", stdin)
+	} else {
+		records, err = e.mapping.ReadFile(e.file)
 	}
-	return e.mapping.ReadFile(e.file)
+	if err != nil || e.leases == "" {
+		return records, err
+	}
+
+	if err := enroll.UseLeases(records, e.leases); err != nil {
+		return nil, fmt.Errorf("--leases: %w", err)
+	}
+	return records, nil
 }
 
 func (e *enrollment) defaults() (values map[string]any, err error) {

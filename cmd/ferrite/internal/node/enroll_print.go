@@ -26,12 +26,18 @@ func printPlan(out io.Writer, machines []*enroll.Machine, form string) error {
 	}
 	w := ui.NewTable(header...)
 	var rows []map[string]any
-	existing := 0
+	var failures strings.Builder
+	added, existing := 0, 0
 	for _, m := range machines {
 		state, macs := "new", m.MACs()
-		if m.UUID != "" {
+		switch {
+		case m.UUID != "":
 			state = "exists"
 			existing++
+		case m.Refusal != nil:
+			state = "left out"
+		default:
+			added++
 		}
 		if m.Origin != nil {
 			state += ", " + ui.Plain(string(m.Origin.State)) + " in Ironic"
@@ -39,6 +45,10 @@ func printPlan(out io.Writer, machines []*enroll.Machine, form string) error {
 		row := map[string]any{"exists": m.UUID != "", "node": node.Mask(m.Body), "new_ports": macs}
 		if why := m.Unverified(); why != "" {
 			state, row["unverified"] = state+", "+why, why
+		}
+		if m.Refusal != nil {
+			row["error"] = m.Refusal.Error()
+			fmt.Fprintln(&failures, ui.Plain(m.Name+" would fail: "+m.Refusal.Error()))
 		}
 		if len(m.Traits) > 0 {
 			row["traits"] = m.Traits
@@ -50,7 +60,7 @@ func printPlan(out io.Writer, machines []*enroll.Machine, form string) error {
 	if form != "table" {
 		return ui.Print(out, rows, form)
 	}
-	_, err := fmt.Fprintf(out, "%s\n%d new, %d already enrolled; nothing was written\n", w.Render(), len(machines)-existing, existing)
+	_, err := fmt.Fprintf(out, "%s\n%s%d new, %d already enrolled; nothing was written\n", w.Render(), &failures, added, existing)
 	return err
 }
 
