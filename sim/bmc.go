@@ -34,6 +34,7 @@ type BMC struct {
 	silent      bool           // the command under way gets no answer
 	mute        bool           // chassis control and boot options are carried out, but never answered
 	latency     *time.Duration // instead of the fleet's
+	account     account
 	boot        boot
 	nvram       nvram
 	fru         *FRU // nil = it follows from the Hardware
@@ -119,9 +120,15 @@ func (b *BMC) SetLatency(d time.Duration) { b.mu.Lock(); defer b.mu.Unlock(); b.
 func (b *BMC) SetRefusePower(refuse bool) { b.mu.Lock(); defer b.mu.Unlock(); b.refuse = refuse }
 
 // SetPassword changes the password; open sessions stay.
-func (b *BMC) SetPassword(p string) { b.mu.Lock(); defer b.mu.Unlock(); b.secret = p }
+func (b *BMC) SetPassword(p string) {
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	b.applyDuePassword()
+	b.secret = p
+}
 
 func (b *BMC) password() []byte {
+	b.applyDuePassword()
 	p := []byte(b.f.cfg.Password)
 	if b.secret != "" {
 		p = []byte(b.secret)
@@ -276,6 +283,6 @@ var names = map[[2]byte]string{
 	{6, 0x38}: "get channel authentication capabilities", {6, 0x3b}: "set session privilege level", {6, 0x3c}: "close session",
 	{6, 0x3d}: "get session info", {6, 0x54}: "get channel cipher suites", {0xa, 0x20}: "get sdr repository info", {0xa, 0x40}: "get sel info",
 	{0xa, 0x22}: "reserve sdr repository", {0xa, 0x23}: "get sdr", {0xa, 0x42}: "reserve sel", {0xa, 0x43}: "get sel entry", {0xa, 0x47}: "clear sel",
-	{6, 0x48}: "activate payload", {6, 0x49}: "deactivate payload", {6, 0x4b}: "get payload instance info",
+	{6, 0x46}: "get user name", {6, 0x47}: "set user password", {6, 0x48}: "activate payload", {6, 0x49}: "deactivate payload", {6, 0x4b}: "get payload instance info",
 	{0xa, 0x48}: "get sel time", {4, 0x23}: "get sensor reading factors", {4, 0x25}: "get sensor hysteresis", {4, 0x27}: "get sensor thresholds", {4, 0x2d}: "get sensor reading",
 }

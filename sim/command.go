@@ -105,10 +105,10 @@ func (b *BMC) isAnsweredElsewhere(s *session, netfn, cmd byte) bool {
 	return b.f.cfg.Answer != nil && s != nil && !managesSession
 }
 
-// mutating reports whether a retransmitted command must not run twice: chassis control, boot options, resets, the erasure of the
-// event log.
+// mutating reports whether a retransmitted command must not run twice: chassis control, boot options, resets, a new password, the
+// erasure of the event log.
 func mutating(netfn, cmd byte) bool {
-	return netfn == chassis && (cmd == 2 || cmd == 8) || netfn == app && (cmd == 2 || cmd == 3) || netfn == storage && cmd == 0x47
+	return netfn == chassis && (cmd == 2 || cmd == 8) || netfn == app && (cmd == 2 || cmd == 3 || cmd == 0x47) || netfn == storage && cmd == 0x47
 }
 
 // repeatWithin is how long a request with the same rqSeq and content counts as sent again: rqSeq has only 64 values.
@@ -352,6 +352,8 @@ func (b *BMC) app(s *session, cmd byte, d, out []byte) (byte, int) {
 		return ok, 0
 	case 0x3d: // Get Session Info
 		return b.sessionInfo(s, d, out)
+	case 0x46, 0x47:
+		return b.userCommand(s, cmd, d, out)
 	default:
 		return b.payloadCommand(s, cmd, d, out)
 	}

@@ -33,6 +33,9 @@ type Config struct {
 	SOLFaults  map[SOLFault]float64 // share of BMCs with each fault of the console; independent of Faults
 	SOLRetries int                  // how often unacknowledged console output is repeated; 0 = as the kind of BMC does
 
+	PasswordFaults map[PasswordFault]float64 // share of BMCs with each fault of a password change; independent of Faults
+	ForcedChange   bool                      // all BMCs demand a new password at first
+
 	Blades       int                     // BMCs in each chassis, behind one controller; 0 = each BMC has an address of its own
 	Dual         bool                    // a transit controller stands between the chassis controller and each blade
 	BridgeFaults map[BridgeFault]float64 // share of blades with each fault of the way there
@@ -87,6 +90,9 @@ func (c Config) validate() error {
 		return err
 	}
 	if err := checkFaults(c.SOLFaults); err != nil {
+		return err
+	}
+	if err := checkFaults(c.PasswordFaults); err != nil {
 		return err
 	}
 	if err := c.validateBlades(); err != nil {

@@ -43,6 +43,7 @@ type bmcDoc struct {
 	Polls          uint64       `json:"polls"`
 	Commands       []commandDoc `json:"commands"`
 	BridgeFault    BridgeFault  `json:"bridge_fault,omitempty"`
+	Account
 }
 
 // ControlHelp describes the keys of PUT /bmcs/{i} to users.
@@ -54,6 +55,8 @@ const ControlHelp = `  power         "on" or "off", as if by the power button
   reactions     how such commands are treated in turn: a list of obey, busy (0xC0), decline (0xD5), timeout (0xC3),
                 ignore, silence and lose-answer; [] ends it
   password      a new password of up to 20 bytes; open sessions stay, and "" restores the first one
+  forced_change true: Redfish allows nothing but a change of the password, until it gets one
+  password_fault the name of a fault of such changes, or "" for none
   fault         a fault's name, or "" for none; this also unlocks the account
   bridge_fault  the name of a fault on the way to a blade, or "" for none
   broken        the machine's defects: a list of supply, fan, heat, open, memory, processor, drive, and for a Redfish GPU baseboard xid
@@ -81,7 +84,9 @@ type change struct {
 	Broken      *[]Defect   `json:"broken"`
 	Label       string      `json:"label"`
 
-	BridgeFault *BridgeFault `json:"bridge_fault"`
+	BridgeFault   *BridgeFault   `json:"bridge_fault"`
+	PasswordFault *PasswordFault `json:"password_fault"`
+	ForcedChange  *bool          `json:"forced_change"`
 	identityChange
 }
 
@@ -94,6 +99,7 @@ func onOff(on bool) string {
 
 func (f *Fleet) document(b *BMC) bmcDoc {
 	d := bmcDoc{Index: b.index, Address: f.Addr(b.index).String(), MAC: f.MAC(b.index), Power: onOff(b.Power()), Sessions: b.Sessions(), Polls: b.Polls(), Light: b.Light(), Commands: []commandDoc{}}
+	d.Account = b.Account()
 	d.BootDevice, d.BootPersistent = b.BootDevice()
 	b.mu.Lock()
 	d.Dead, d.RefusePower, d.LoseReplies, d.Fault = b.dead, b.refuse, b.mute, b.fault
@@ -166,10 +172,10 @@ func (b *BMC) change(w http.ResponseWriter, r *http.Request) error {
 	dec := json.NewDecoder(http.MaxBytesReader(w, r.Body, 64<<10))
 	dec.DisallowUnknownFields()
 	if err := dec.Decode(&c); err != nil {
-		return fmt.Errorf("wanted a JSON object with power, dead, latency, refuse_power, lose_replies, reactions, password, broken, event, exchange_with, new_board, guid, serial, fault or bridge_fault: %w", err)
+		return fmt.Errorf("wanted a JSON object with power, dead, latency, refuse_power, lose_replies, reactions, password, forced_change, password_fault, broken, event, exchange_with, new_board, guid, serial, fault or bridge_fault: %w", err)
 	}
 	if _, err := dec.Token(); err != io.EOF {
-		return errors.New("wanted one JSON object with power, dead, latency, refuse_power, lose_replies, reactions, password, broken, event, exchange_with, new_board, guid, serial, fault or bridge_fault, found more behind it")
+		return errors.New("wanted one JSON object with power, dead, latency, refuse_power, lose_replies, reactions, password, forced_change, password_fault, broken, event, exchange_with, new_board, guid, serial, fault or bridge_fault, found more behind it")
 	}
 	if c.Fault != nil {
 		if err := c.Fault.valid(); err != nil {
@@ -178,6 +184,11 @@ func (b *BMC) change(w http.ResponseWriter, r *http.Request) error {
 	}
 	if c.BridgeFault != nil {
 		if err := c.BridgeFault.valid(); err != nil {
+			return err
+		}
+	}
+	if c.PasswordFault != nil {
+		if err := c.PasswordFault.valid(); err != nil {
 			return err
 		}
 	}
@@ -231,6 +242,12 @@ func (b *BMC) change(w http.ResponseWriter, r *http.Request) error {
 	}
 	if c.Password != nil {
 		b.SetPassword(*c.Password)
+	}
+	if c.PasswordFault != nil {
+		_ = b.SetPasswordFault(*c.PasswordFault) // checked above
+	}
+	if c.ForcedChange != nil {
+		b.SetForcedChange(*c.ForcedChange)
 	}
 	if c.LoseReplies != nil {
 		b.SetLoseReplies(*c.LoseReplies)

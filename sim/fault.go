@@ -273,6 +273,11 @@ func (f *Fleet) spoil(fault Fault, out *udpbatch.Msg, delay time.Duration) (_ ti
 // badLogin counts a wrong name or password.
 func (b *BMC) badLogin() {
 	b.f.stats.auth.Add(1)
+	b.countRefusal()
+}
+
+func (b *BMC) countRefusal() {
+	b.account.count(false)
 	b.badLogins++
 	if b.fault == Lockout && b.badLogins >= lockoutAfter {
 		b.lockedTill = time.Now().Add(lockoutTime)

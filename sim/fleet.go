@@ -96,6 +96,10 @@ func New(cfg Config) (*Fleet, error) {
 	}
 	spread(cfg.Faults, cfg.BMCs, cfg.Seed+1, func(i int, x Fault) { f.bmcs[i].fault = x })
 	spread(cfg.SOLFaults, cfg.BMCs, cfg.Seed+2, func(i int, x SOLFault) { f.bmcs[i].solFault = x })
+	spread(cfg.PasswordFaults, cfg.BMCs, cfg.Seed+4, func(i int, x PasswordFault) { f.bmcs[i].account.Fault = x })
+	for i := range f.bmcs {
+		f.bmcs[i].account.ForcedChange = cfg.ForcedChange
+	}
 	if cfg.Control != "" {
 		ln, err := net.Listen("tcp", cfg.Control)
 		if err != nil {

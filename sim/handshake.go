@@ -104,8 +104,12 @@ func (b *BMC) rakp1(p, out []byte) int {
 			name = ""
 		}
 	}
+	if b.account.unproven {
+		b.countRefusal()
+	}
 	switch {
 	case b.lockedOut():
+		b.account.count(false)
 		return refuse(statusBadName)
 	case name != b.f.cfg.User && b.fault == MuteLogin:
 		b.badLogin()
@@ -124,6 +128,7 @@ func (b *BMC) rakp1(p, out []byte) int {
 	// Each request gets a random number of its own, as from OpenBMC: a client that sends it again because the answer is late, and then
 	// uses the first answer, has a stale number.
 	copy(s.rc[:], p[8:24])
+	b.account.unproven = true
 	s.role, s.user = role, append([]byte{}, user...)
 	_, _ = rand.Read(s.rm[:]) // never fails
 	s.last = time.Now()
@@ -182,6 +187,7 @@ func (b *BMC) rakp3(p, out []byte) int {
 	s.sik = append(s.integrityKey(b.password(), b.hashed(s)), s.sik...)
 	s.keys(s.sik)
 	b.badLogins = 0
+	b.account.count(true)
 	if !s.active {
 		s.active, s.last = true, time.Now()
 		s.priv = min(privUser, s.role&0xf) // a session starts as user (IPMI 22.18)

@@ -108,7 +108,8 @@ func TestControlDocuments(t *testing.T) {
 		keys = append(keys, k)
 	}
 	slices.Sort(keys)
-	want := "[address boot_device boot_persistent commands dead fault identify_light index latency lose_replies mac polls power refuse_power sessions]"
+	want := "[address boot_device boot_persistent commands dead fault forced_change identify_light index latency lose_replies mac " +
+		"most_refused_in_a_row password password_changes password_fault polls power refuse_power refused_logins sessions]"
 	if code != 200 || fmt.Sprint(keys) != want || d["power"] != "on" || d["latency"] != "2ms" || d["address"] != f.Addr(1).String() {
 		t.Errorf("%d %v", code, d)
 	}

@@ -111,7 +111,7 @@ func solConfiguration(cmd byte, d, out []byte) (byte, int) {
 
 // sessionInfo is Get Session Info (IPMI 22.20), of the session with a given id or else of the asking one.
 func (b *BMC) sessionInfo(s *session, d, out []byte) (byte, int) {
-	n := copy(out, []byte{1, byte(b.f.cfg.Sessions), byte(len(b.sessions)), 2, s.priv, 0x11})
+	n := copy(out, []byte{1, byte(b.f.cfg.Sessions), byte(len(b.sessions)), userID, s.priv, 0x11})
 	if len(d) != 5 || d[0] != 0xff {
 		return ok, n
 	}

@@ -34,6 +34,7 @@ const (
 	Full             Fault = "full"
 	RejectsTokens    Fault = "rejects-tokens"
 	Lockout          Fault = "lockout"
+	DelaysLogins     Fault = "delays-logins"
 	Busy             Fault = "busy"
 	NoSelect         Fault = "no-select"
 	WrongETag        Fault = "wrong-etag"
@@ -155,6 +156,7 @@ var faults = map[Fault]string{
 	Full:             "has no free session slot",
 	RejectsTokens:    "opens sessions and answers their tokens with 401",
 	Lockout:          "refuses all logins for a minute after three wrong ones",
+	DelaysLogins:     "refuses all logins for 10 s after a wrong one, as an iLO does",
 	Busy:             "answers every third request with 503 SYS518",
 	NoSelect:         "announces $select and refuses it",
 	WrongETag:        "refuses its own ETags in If-Match",

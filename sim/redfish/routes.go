@@ -91,7 +91,7 @@ func (v *vendor) routes() routes {
 		"@odata.type": "#ServiceRoot.v1_9_0.ServiceRoot", "Id": "RootService", "RedfishVersion": "1.11.0",
 		"Links": object{"Sessions": link(sessions)}, "ProtocolFeaturesSupported": object{"SelectQuery": true}, "Tasks": link(root + "/TaskService"),
 	}
-	for _, name := range []string{"Systems", "Managers", "Chassis", "SessionService", "UpdateService", "EventService", "Registries"} {
+	for _, name := range []string{"Systems", "Managers", "Chassis", "SessionService", "AccountService", "UpdateService", "EventService", "Registries"} {
 		service[name] = link(root + "/" + name)
 	}
 	if v.rootVendor != "" {
@@ -102,7 +102,7 @@ func (v *vendor) routes() routes {
 	for _, add := range []func(routes){
 		v.sessionRoutes, v.systemRoutes, v.bootRoutes, v.managerRoutes, v.mediaRoutes, v.hardwareRoutes, v.biosRoutes, v.storageRoutes,
 		v.updateRoutes, v.eventRoutes, v.dellRoutes, v.gpuServerRoutes, v.pushRoutes, v.logRoutes, v.oddSystemRoutes,
-		v.openBMCRoutes,
+		v.openBMCRoutes, v.accountRoutes,
 	} {
 		add(r)
 	}

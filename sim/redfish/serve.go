@@ -171,6 +171,9 @@ func (c *call) admit(raw []byte) answer {
 	case !public && !c.authenticated():
 		return failure(http.StatusUnauthorized, "Base.1.8.NoValidSession", "There is no valid session.")
 	}
+	if refusal, refuses := c.demand(); refuses && !public {
+		return refusal
+	}
 	if c.mutates() {
 		c.stats.Mutations++
 		shown := string(raw)

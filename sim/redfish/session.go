@@ -45,13 +45,18 @@ func (b *BMC) expireSessions() {
 }
 
 func (c *call) accepts(user, password string) bool {
-	if user == c.s.fleet.Config().User && password == c.machine.Condition().Password && time.Now().After(c.lockedTill) {
+	accepted := user == c.s.fleet.Config().User && password == c.machine.Condition().Password && time.Now().After(c.lockedTill)
+	c.machine.CountLogin(accepted)
+	if accepted {
 		c.badLogins = 0
 		return true
 	}
 	c.stats.RefusedLogins++
 	if c.badLogins++; c.fault == Lockout && c.badLogins >= 3 {
 		c.lockedTill = time.Now().Add(time.Minute)
+	}
+	if c.fault == DelaysLogins {
+		c.lockedTill = time.Now().Add(c.s.hurried(10 * time.Second))
 	}
 	return false
 }
@@ -82,6 +87,9 @@ func (c *call) authenticated() bool {
 func (c *call) login() answer {
 	if !c.accepts(text(c.body, "UserName"), text(c.body, "Password")) {
 		return failure(http.StatusUnauthorized, "Base.1.8.ResourceAtUriUnauthorized", "The credentials are wrong.")
+	}
+	if c.forcesAsDell() {
+		return dellDemand
 	}
 	if c.expireSessions(); c.fault == Full || len(c.sessions) == maxSessions {
 		id := "Base.1.8.SessionLimitExceeded"

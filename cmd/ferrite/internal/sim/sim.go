@@ -24,7 +24,7 @@ import (
 func New() *cobra.Command {
 	cfg := sim.Defaults()
 	base := cfg.AddressBase.String()
-	var faults, solFaults, bridgeFaults map[string]string
+	var faults, solFaults, bridgeFaults, passwordFaults map[string]string
 	var ramdisk simAgents
 	var rf simRedfish
 	var profile simProfile
@@ -46,6 +46,10 @@ Each BMC has a serial console (SOL) with a small shell behind it. --loss, --late
 reordered apply to it too. GET /bmcs/3/console shows its session and what was typed. PUT takes any of
 {"fault":"silent", "print":"text", "stolen":true, "reset":true}. Faults for --sol-fault and PUT:
 ` + faultLines(sim.SOLFaults()) + `
+Clients can change the password over IPMI and Redfish. GET /bmcs/3 shows it, and counts the refused logins. With
+--forced-change, Redfish allows nothing else until then; a Dell with --user root demands that in its own way.
+Faults for --password-fault and PUT:
+` + faultLines(sim.PasswordFaults()) + `
 With --blades, the machines are blades, that many behind each chassis controller, which has the address. They are on
 channel 7 at 0x82, 0x84 and so on. With --dual-bridging, those are transit addresses on channel 0, and each blade is at
 0x72 on channel 7. A blade hangs while it is dead. With a fault of --bridge-fault or PUT, its controller:
@@ -79,6 +83,9 @@ and {"fault":NAME}. Faults for that and --agent-fault:
 				return cmdutil.Usage(err)
 			}
 			if cfg.BridgeFaults, err = shares[sim.BridgeFault]("bridge-fault", bridgeFaults); err != nil {
+				return cmdutil.Usage(err)
+			}
+			if cfg.PasswordFaults, err = shares[sim.PasswordFault]("password-fault", passwordFaults); err != nil {
 				return cmdutil.Usage(err)
 			}
 			if cfg.Blades > 0 && rf.cfg.Listen != "" {
@@ -116,6 +123,9 @@ and {"fault":NAME}. Faults for that and --agent-fault:
 	_ = c.RegisterFlagCompletionFunc("fault", completeShares(sim.Faults())) // the flag is there
 	f.StringToStringVar(&solFaults, "sol-fault", nil, "shares of BMCs with a console fault each, like silent=0.5,reset=0.1 (listed above)")
 	_ = c.RegisterFlagCompletionFunc("sol-fault", completeShares(sim.SOLFaults()))
+	f.StringToStringVar(&passwordFaults, "password-fault", nil, "shares of BMCs that mishandle a new password, like refuses=0.1,delays=0.1 (listed above)")
+	_ = c.RegisterFlagCompletionFunc("password-fault", completeShares(sim.PasswordFaults()))
+	f.BoolVar(&cfg.ForcedChange, "forced-change", false, "make the BMCs demand a new password before they serve Redfish")
 	f.IntVar(&cfg.Blades, "blades", 0, "put this many machines into each chassis, to be reached by IPMI bridging")
 	f.BoolVar(&cfg.Dual, "dual-bridging", false, "put a transit controller before each blade")
 	f.StringToStringVar(&bridgeFaults, "bridge-fault", nil, "shares of blades with a fault of the way there, like embedded=0.5,absent=0.1 (listed above)")

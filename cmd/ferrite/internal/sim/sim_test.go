@@ -19,6 +19,7 @@ func TestHelpExplainsEveryFaultAndKey(t *testing.T) {
 	help := New().Long
 	explains(t, help, sim.Faults(), sim.Fault.Does)
 	explains(t, help, sim.SOLFaults(), sim.SOLFault.Does)
+	explains(t, help, sim.PasswordFaults(), sim.PasswordFault.Does)
 	explains(t, help, agents.Faults(), agents.Fault.Does)
 	explains(t, help, redfish.Faults(), redfish.Fault.Does)
 	assert.Contains(t, help, sim.ControlHelp)
