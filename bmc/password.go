@@ -12,8 +12,8 @@ import (
 // Password changes the password of the account that a node's driver_info names.
 //
 // Each call logs in anew, makes at most one attempt that a BMC can count, and closes its session. It leaves the driver's open sessions
-// and its back-off after refused logins alone, so the caller must count the refusals (A6). ctx must have a deadline.
-// Every error is a *PasswordError, and none contains a password.
+// alone, and neither obeys nor extends its back-off after refused logins, so the caller must count the refusals (A6). An accepted login
+// ends the back-off for that password. ctx must have a deadline. Every error is a *PasswordError, and none contains a password.
 type Password interface {
 	// TryLogin returns nil if the BMC accepts the password, also while it demands a change.
 	TryLogin(ctx context.Context, n *node.Node, password string) error
@@ -25,7 +25,7 @@ type Password interface {
 // PasswordFailure says how far a failed call of Password has come.
 type PasswordFailure int
 
-// The first three are failures of the login, so no change was sent. The others follow an accepted login, in SetPassword only.
+// The first three are failures of the login, so no change was made. The others follow an accepted login, in SetPassword only.
 const (
 	LoginUnanswered PasswordFailure = iota // the BMC may have counted the login as refused
 	LoginUnsent                            // the BMC has counted nothing

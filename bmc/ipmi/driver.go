@@ -30,7 +30,7 @@ func (e *Client) Driver() *bmc.Driver {
 		},
 		Validate: validate, Power: d, Boot: d, Identity: d, Poller: poller{e}, NewLogin: newLogin, Properties: properties,
 		Sensors: d, Events: d, Examiner: d, Light: d, Raw: d, Restarter: d, Nameplate: d, Identifier: d, Locate: d.locate, AwaitTurn: d.awaitTurn,
-		Ping: d.ping,
+		Ping: d.ping, Password: d,
 	}
 }
 

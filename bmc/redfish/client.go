@@ -120,7 +120,7 @@ func (c *Client) Drivers() map[string]*bmc.Driver {
 			},
 			Validate: d.validate, Power: d, Poller: d, Boot: d, Identity: d, Nameplate: d, Identifier: d, Sensors: d, Locate: d.locate, NewLogin: d.newLogin,
 			Media: d, Indicators: d, BootMode: d, SecureBoot: d, BIOS: d, BIOSValues: d, Firmware: d, Inventory: d, Steps: d, Follower: d, Watcher: d, Passthru: d,
-			Restarter: d, Events: d, Examiner: d, Light: d, Ping: d.ping, Writes: d,
+			Restarter: d, Events: d, Examiner: d, Light: d, Ping: d.ping, Writes: d, Password: d,
 		}
 		if c.cfg.VerifyClock {
 			all[name].Caps.VerifySteps = []node.StepSpec{{Interface: "management", Step: "verify_bmc_clock", Priority: 1}}

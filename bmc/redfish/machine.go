@@ -48,6 +48,8 @@ type machine struct {
 	permit bmc.Permit // nil = nothing can be changed
 	system object     // as read last
 
+	newPassword string // that the call sets
+
 	options []object // see bootOptions
 
 	waited  time.Duration // by the node's step, before this call has read anything

@@ -77,7 +77,7 @@ func TestOpenBMCsRefusalOfHTTPAdvisesTLS(t *testing.T) {
 func TestAPasswordThatMustBeChangedHasANextStep(t *testing.T) {
 	expired := refusalSample{http.StatusForbidden, parse(`{"error":{"code":"Base.1.19.PasswordChangeRequired"}}`)}
 	log, err := newSample(t, "hpe").run(refusing(expired), inserting)
-	says(t, err, "choose a new password on the BMC's web page")
+	says(t, err, "ferrite node bmc-password")
 	assert.Len(t, log, 1)
 }
 

@@ -26,10 +26,7 @@ func (sh *shard) startHandshake(r *record) {
 // newHandshake prepares Open Session.
 func (sh *shard) newHandshake(r *record) {
 	who := r.Login.Value()
-	s := rmcp.Suites[who.Suite]
-	if s == nil && who.Quirks&rmcp.QuirkSuite3 != 0 {
-		s = rmcp.Suites[3]
-	}
+	s := fixedSuite(who)
 	if s == nil {
 		s = sh.order[min(int(r.suite), len(sh.order)-1)]
 	}

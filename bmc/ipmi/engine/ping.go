@@ -25,7 +25,7 @@ func (e *Engine) Ping(ctx context.Context, k BMC) error {
 	if login.Quirks&rmcp.QuirkNoProbe != 0 {
 		return errors.ErrUnsupported
 	}
-	sock, err := e.pingSocket()
+	sock, err := e.ownSocket()
 	if err != nil {
 		return err
 	}
@@ -52,7 +52,7 @@ func (e *Engine) Ping(ctx context.Context, k BMC) error {
 	return errNoAnswer
 }
 
-func (e *Engine) pingSocket() (Socket, error) {
+func (e *Engine) ownSocket() (Socket, error) {
 	if e.cfg.Listen != nil {
 		return e.cfg.Listen(), nil
 	}

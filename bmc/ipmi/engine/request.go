@@ -15,12 +15,13 @@ import (
 
 // request is a message from another goroutine to a shard. release closes a handle.
 type request struct {
-	rec     *record
-	sink    bmc.Sink
-	call    *Call
-	known   *node.Refusal // login refusal from the node's record
-	via     rmcp.Route
-	release bool
+	rec      *record
+	sink     bmc.Sink
+	call     *Call
+	known    *node.Refusal // login refusal from the node's record
+	via      rmcp.Route
+	release  bool
+	accepted bool // a Trial has logged in
 }
 
 // request handles one request.
@@ -38,6 +39,8 @@ func (sh *shard) request(q *request) {
 			sh.settle(r)
 		}
 		sh.want(r, false)
+	case q.accepted:
+		sh.forgive(r)
 	case q.call != nil:
 		sh.remember(r, q.call.Known)
 		answered := r.last != nil && q.call.By != r.by && r.shared.Answers(q.via, q.call.By, time.Since(r.last.At))

@@ -13,6 +13,14 @@ import (
 // The engine finds a BMC's cipher suite by trying those of Config in order, unless the node names one. The record caches the result
 // of each login and command.
 
+// fixedSuite returns the only suite that a login may use; nil = it must be found.
+func fixedSuite(who rmcp.Login) *rmcp.Suite {
+	if who.Suite == 0 && who.Quirks&rmcp.QuirkSuite3 != 0 {
+		return rmcp.Suites[3]
+	}
+	return rmcp.Suites[who.Suite]
+}
+
 // guesses reports whether the suite that the BMC knows has yet to be found.
 func (sh *shard) guesses(r *record) bool {
 	who := r.Login.Value()

@@ -33,6 +33,9 @@ var errPassing = errors.New("the BMC has accepted the login, and rejects this re
 // authorized sends a request with the client's credential. A session that has ended costs one login and one repeat, which is safe
 // for commands too: the BMC did not act on what it rejected.
 func (c *Client) authorized(ctx context.Context, by Caller, x *exchange) (err error) {
+	if c.isTrial {
+		return c.sendInTrial(ctx, x)
+	}
 	for repeated := false; ; repeated = true {
 		cred := c.credential.Load()
 		if cred == nil || !cred.expires.IsZero() && time.Now().After(cred.expires) {
@@ -70,6 +73,9 @@ func (c *Client) accepted(prio priority, cred *credential) {
 
 // unauthorized reports whether the BMC says that it rejects the credential.
 func unauthorized(err error) bool {
+	if resource.DemandOf(err) != "" {
+		return false
+	}
 	status := resource.Status(err)
 	return status == http.StatusUnauthorized || status == http.StatusForbidden && resource.Mentions(err, "NoValidSession")
 }

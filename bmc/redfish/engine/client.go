@@ -29,6 +29,9 @@ type Client struct {
 	named     bool   // the BMC is given by a host name that we resolve
 	proxy     *proxy // nil = direct
 
+	isTrial bool   // see Try
+	secret  string // of a trial: the other password
+
 	users    int       // guarded by Engine.mu
 	released time.Time // likewise
 
@@ -81,6 +84,11 @@ func (c *Client) url(path string) string {
 		return "http://" + c.authority + path
 	}
 	return "https://" + c.authority + path
+}
+
+// failure is the error of an answer with a bad status.
+func (c *Client) failure(x *exchange) *resource.Error {
+	return resource.NewErrorHiding(x.Method, c.url(x.Target), x.in.Status, x.in.Body, c.place.Password, c.secret)
 }
 
 // Request is one request to a BMC.

@@ -110,7 +110,7 @@ func (c *Client) send(ctx context.Context, prio priority, x *exchange) error {
 			x.Target = to
 			continue
 		}
-		err := resource.NewError(x.Method, c.url(x.Target), status, x.in.Body, c.place.Password)
+		err := c.failure(x)
 		if status < http.StatusBadRequest && location != "" {
 			err.Message = c.redirection(location)
 		}

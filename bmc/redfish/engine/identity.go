@@ -89,7 +89,7 @@ func (c *Client) compared(ctx context.Context, prio priority, k *conn, command *
 
 func (c *Client) compareAnswer(pin *Pin, k *conn, x *exchange) error {
 	if x.in.Status != http.StatusOK && !x.takesPartial() {
-		return resource.NewError(x.Method, c.url(x.Target), x.in.Status, x.in.Body, c.place.Password)
+		return c.failure(x)
 	}
 	system, err := resource.Parse(x.in.Body)
 	if err != nil {

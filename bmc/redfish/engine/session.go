@@ -102,10 +102,13 @@ func (e failedLogin) Unwrap() error { return e.error }
 // been counted towards a lock-out.
 func AtLogin(err error) bool { return errors.As(err, &failedLogin{}) }
 
-// refused reports whether the BMC has refused a login. iLO 4 does so with status 400.
+// refused reports whether the BMC has refused a login. iLO 4 does so with status 400. A demand for a new password is no refusal.
 func refused(err error) bool {
+	if errors.Is(err, bmc.ErrNoSlot) || resource.DemandOf(err) != "" {
+		return false
+	}
 	status := resource.Status(err)
-	return !errors.Is(err, bmc.ErrNoSlot) && (status == http.StatusUnauthorized || status == http.StatusForbidden || resource.Mentions(err, "UnauthorizedLoginAttempt"))
+	return status == http.StatusUnauthorized || status == http.StatusForbidden || resource.Mentions(err, "UnauthorizedLoginAttempt")
 }
 
 // authenticate chooses between a session and Basic. After a refused session, auth type auto keeps Basic for the next try: at once it

@@ -27,6 +27,7 @@ type Error struct {
 	RetryAfter    time.Duration // how long the BMC has asked to be left alone; 0 = it has not
 
 	searchable string // all texts, for Mentions and Refusal; never shown
+	account    string // see DemandedAccount
 }
 
 const masked = "******"
@@ -42,9 +43,15 @@ var ordinary = []string{"password", "account", "access", "user", "login", "sessi
 
 // NewError reads a failure. A text that contains the secret is withheld whole, because a gap in a sentence would give the word away.
 func NewError(method, url string, status int, body []byte, secret string) *Error {
+	return NewErrorHiding(method, url, status, body, secret)
+}
+
+// NewErrorHiding is NewError for several secrets.
+func NewErrorHiding(method, url string, status int, body []byte, secrets ...string) *Error {
 	o, err := Parse(body) // proxies answer with HTML
 	e := &Error{Method: method, URL: url, Status: status}
-	hides := func(s string) bool { return secret != "" && strings.Contains(s, secret) }
+	hides := func(s string) bool { return containsAny(s, secrets) }
+	unusual := slices.DeleteFunc(slices.Clone(secrets), func(s string) bool { return slices.Contains(ordinary, strings.ToLower(s)) })
 	clean := func(s string) string {
 		if e.searchable += Clip(s) + " "; hides(s) && !registryID.MatchString(s) {
 			return masked
@@ -58,8 +65,11 @@ func NewError(method, url string, status int, body []byte, secret string) *Error
 		id, text, args := m.Text("MessageId"), m.Text("Message"), slices.Concat(m.Texts("MessageArgs"), m.Texts("RelatedProperties"))
 		line := strings.Join(slices.Concat([]string{id + ":", text}, args), " ")
 		all = append(all, line)
+		if strings.HasSuffix(id, string(standardDemand)) && len(args) > 0 {
+			e.account = Path(args[0])
+		}
 		// A registry's sentence quotes a value only as an argument. Without that, an ordinary word in it is the registry's own.
-		own := registryID.MatchString(id) && slices.Contains(ordinary, strings.ToLower(secret)) && !slices.ContainsFunc(args, hides)
+		own := registryID.MatchString(id) && !containsAny(line, unusual) && !slices.ContainsFunc(args, hides)
 		if shown[text] = own; hides(line) && !own {
 			if line = masked; registryID.MatchString(id) {
 				line = id + ": " + masked
@@ -78,6 +88,10 @@ func NewError(method, url string, status int, body []byte, secret string) *Error
 	}
 	e.searchable += Clip(strings.Join(all, "; "))
 	return e
+}
+
+func containsAny(text string, secrets []string) bool {
+	return slices.ContainsFunc(secrets, func(s string) bool { return s != "" && strings.Contains(text, s) })
 }
 
 // messages returns the extended messages of an answer: those of its error, and those at its top or at a property. The latter get the
