@@ -68,9 +68,9 @@ func TestARowWithoutAUsableLeaseFailsAlone(t *testing.T) {
 		machines, err := planLeased(t, "name,bmc,iDRAC MAC,iLO MAC\na,,3CECEF000001,\n"+row)
 		require.NoError(t, err, row)
 		require.Len(t, machines, 2, row)
-		assert.NoError(t, machines[0].Refusal, row)
+		require.NoError(t, machines[0].Refusal, row)
 		if strings.HasSuffix(want, ":623") && !strings.Contains(want, " ") {
-			assert.NoError(t, machines[1].Refusal, row)
+			require.NoError(t, machines[1].Refusal, row)
 			assert.Equal(t, want, machines[1].BMC, row)
 			continue
 		}

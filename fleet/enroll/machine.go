@@ -148,7 +148,7 @@ func (m *Machine) readLogin(r Record, row body, n *node.Node, drivers node.Catal
 		}
 	}
 	switch {
-	case m.Refusal != nil:
+	case m.lacksBMC: // it has no lease
 		return nil
 	case r.noBMC != "" && n.DriverInfo[reach.Address] == nil:
 		m.lacksBMC, m.Warnings = true, append(m.Warnings, "the file has no BMC address, so the node stays in state enroll: "+r.noBMC)
