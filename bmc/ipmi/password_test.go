@@ -118,12 +118,12 @@ func TestAPasswordIsNotChangedWithoutTheRight(t *testing.T) { // S10, I2
 	onFakeClock(t, func(t *testing.T) {
 		f, cfg := fleet(t, nil), quick()
 		n, d := at(f.Addr(0)), started(t, cfg).Driver()
-		assert.ErrorIs(t, d.Password.SetPassword(t.Context(), n, newPassword, nil), bmc.ErrPermit)
+		require.ErrorIs(t, d.Password.SetPassword(t.Context(), n, newPassword, nil), bmc.ErrPermit)
 		assert.Equal(t, bmc.LoginUnsent, failureOf(t, d.Password.SetPassword(t.Context(), n, newPassword+"17", bmctest.Permit{})))
 
 		cfg.Witness = otherMachine{}
 		err := started(t, cfg).Driver().Password.SetPassword(t.Context(), n, newPassword, bmctest.Permit{})
-		assert.ErrorIs(t, err, bmc.ErrOtherMachine)
+		require.ErrorIs(t, err, bmc.ErrOtherMachine)
 		assert.Equal(t, bmc.ChangeRefused, failureOf(t, err))
 		assert.Zero(t, f.BMC(0).Account().Changes)
 	})

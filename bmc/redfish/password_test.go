@@ -110,6 +110,7 @@ func TestAFailedChangeSaysHowFarItHasCome(t *testing.T) {
 			}
 		}
 	}
+	other := node.Identity{GUID: node.ParseGUID("5f3a1c2e-7b44-4d19-9a60-0c8e2d7f4b11")}
 	refusedOnce := sim.Account{Password: old, Refused: 1, MostRefused: 1}
 	for name, c := range map[string]struct {
 		prepare func(*rig)
@@ -124,16 +125,11 @@ func TestAFailedChangeSaysHowFarItHasCome(t *testing.T) {
 		"wrong password":        {with("redfish_password", "wrong"), bmc.LoginRefused, refusedOnce},
 		"wrong password, basic": {with("redfish_password", "wrong", "redfish_auth_type", "basic"), bmc.LoginRefused, refusedOnce},
 		"no permit":             {nil, bmc.ChangeRefused, sim.Account{Password: old}},
-		"other machine": {
-			func(r *rig) {
-				r.cfg.Witness = strictWitness{&node.Identity{GUID: node.ParseGUID("5f3a1c2e-7b44-4d19-9a60-0c8e2d7f4b11")}}
-			},
-			bmc.ChangeRefused, sim.Account{Password: old},
-		},
-		"lost answer": {func(r *rig) { r.host.SetLoseReplies(true) }, bmc.ChangeUnknown, sim.Account{Password: newPassword, Changes: 1}},
-		"refuses":     {mishandles(sim.PasswordRefuses), bmc.ChangeRefused, sim.Account{Password: old, Changes: 1}},
-		"misreports":  {mishandles(sim.PasswordMisreports), bmc.ChangeRefused, sim.Account{Password: newPassword, Changes: 1}},
-		"delays":      {mishandles(sim.PasswordDelays), succeeds, sim.Account{Password: old, Changes: 1}},
+		"other machine":         {func(r *rig) { r.cfg.Witness = strictWitness{&other} }, bmc.ChangeRefused, sim.Account{Password: old}},
+		"lost answer":           {func(r *rig) { r.host.SetLoseReplies(true) }, bmc.ChangeUnknown, sim.Account{Password: newPassword, Changes: 1}},
+		"refuses":               {mishandles(sim.PasswordRefuses), bmc.ChangeRefused, sim.Account{Password: old, Changes: 1}},
+		"misreports":            {mishandles(sim.PasswordMisreports), bmc.ChangeRefused, sim.Account{Password: newPassword, Changes: 1}},
+		"delays":                {mishandles(sim.PasswordDelays), succeeds, sim.Account{Password: old, Changes: 1}},
 	} {
 		t.Run(name, func(t *testing.T) {
 			onFakeClock(t, func(t *testing.T) {
