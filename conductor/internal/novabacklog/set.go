@@ -8,6 +8,7 @@ import (
 	"slices"
 	"strings"
 	"sync"
+	"time"
 
 	"ferrite/internal/shared/fact"
 	"ferrite/node"
@@ -55,7 +56,9 @@ func (s *Set) Add(ctx context.Context, nodes []string) error {
 // Take sends the nodes whose turn it is, and removes those that were sent. It fails if none was.
 func (s *Set) Take(ctx context.Context, limit int, send func([]*node.Node) error) error {
 	taken := s.turns.next(s.records(), limit, s.Accepted())
+	began := time.Now()
 	errs := s.sendAll(taken, send)
+	s.turns.took = time.Since(began)
 
 	sent := s.turns.note(taken, errs)
 	if len(sent) == 0 && len(errs) > 0 {

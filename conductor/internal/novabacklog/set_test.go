@@ -183,3 +183,29 @@ func TestNovaReturnsWithoutOneCell(t *testing.T) {
 		assert.Equal(t, 200, s.Len(), "each node gets its turn")
 	})
 }
+
+func TestInstancesThatHangWaitSideBySide(t *testing.T) { // N3
+	synctest.Test(t, func(t *testing.T) {
+		nova := &cells{down: "a"}
+		s := newSet(t, nova)
+		add(t, s, "b", 2)
+		add(t, s, "a", 18)
+		hang := func(nodes []*node.Node) error {
+			err := nova.send(nodes)
+			if err != nil {
+				time.Sleep(10 * time.Second)
+			}
+			return err
+		}
+
+		began := time.Now()
+		for s.Len() > 18 {
+			if s.Take(t.Context(), 32, hang) != nil {
+				time.Sleep(2 * time.Second)
+			}
+		}
+		took := time.Since(began)
+		assert.Less(t, took, 2*time.Minute, "one after the other, they need 216 s")
+		assert.Less(t, nova.requests, int(took/(2*time.Second)))
+	})
+}
