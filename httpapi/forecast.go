@@ -89,6 +89,9 @@ func (f forecast) plan(targets []inventory.JobTarget) (*loss.Plan, error) {
 	plan := all.Plan()
 	plan.Word(f.spec.Target, f.spec.DryRun)
 	plan.Warnings = append(plan.Warnings, teardownWarnings(f.r.s.cfg.Teardowns, teardowns, f.r.who)...)
+	if f.maintenance != nil {
+		plan.Warnings = append(plan.Warnings, f.maintenance.Warnings(f.findAll(targets))...)
+	}
 	if f.spec.UpdatesFirmware() {
 		f.compareModels(targets, plan)
 	}

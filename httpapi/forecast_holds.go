@@ -31,13 +31,17 @@ func (f forecast) maintenanceOf(targets []inventory.JobTarget) *loss.Maintenance
 		return nil
 	}
 
-	var nodes []*node.Node
+	return &loss.Maintenance{Request: request, Routine: loss.RoutineHold(f.findAll(targets))}
+}
+
+// findAll returns the nodes of the targets that the caller may see.
+func (f forecast) findAll(targets []inventory.JobTarget) (nodes []*node.Node) {
 	for _, t := range targets {
 		if n := f.find(t.UUID); n != nil {
 			nodes = append(nodes, n)
 		}
 	}
-	return &loss.Maintenance{Request: request, Routine: loss.RoutineHold(nodes)}
+	return nodes
 }
 
 // unsetsMaintenance reports whether a patch would take a node out of maintenance.

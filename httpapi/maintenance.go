@@ -89,7 +89,7 @@ func endReason(r *request) error {
 
 // requireJobsReason refuses a job that ends one reason while a conductor may run it that would end all.
 func (r *request) requireJobsReason(spec inventory.JobSpec, body string) error {
-	ends := spec.Verb == inventory.JobMaintenance && spec.Target == "off"
+	ends := spec.Verb == inventory.JobMaintenance && spec.Target == "off" && !spec.DryRun
 	if !ends || r.s.cfg.Versions == nil || reasonIn([]byte(body)) == "" {
 		return nil
 	}

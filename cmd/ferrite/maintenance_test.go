@@ -4,8 +4,12 @@
 package main
 
 import (
+	"io"
+	"net/http"
+	"net/http/httptest"
 	"regexp"
 	"testing"
+	"time"
 
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
@@ -138,7 +142,9 @@ func TestOneReasonEndsOnTheGivenNodes(t *testing.T) { // G3
 		assert.Equal(t, []string{"", "DIMM; fan", "", odd}, reasons(), targets)
 	}
 
-	assert.Regexp(t, `(?s)"end": "still in maintenance".*"DIMM"`, succeeds(t, "node maintenance off n2 --reason DIM -o json"))
+	typo := succeeds(t, "node maintenance off n2 --reason DIM -o json")
+	assert.Contains(t, typo, `"end": "still in maintenance"`)
+	assert.Contains(t, typo, `None of the nodes has the reason "DIM"`)
 	assert.Contains(t, succeeds(t, "node maintenance off --select maintenance_reason=*fan*"), "still in maintenance: n2")
 	assert.Contains(t, succeeds(t, "node maintenance off n2 --reason DIMM"), "maintenance off: n2")
 }
@@ -155,4 +161,25 @@ func TestOneNodesReasonIsNotReplacedInSilence(t *testing.T) { // G3
 
 	assert.Regexp(t, `warning: [^\n]*"DIMM"`, succeeds(t, "node maintenance on n1 --reason switch"))
 	assert.NotContains(t, succeeds(t, "node list --fields maintenance_reason"), "DIMM")
+
+	s = typeCommand(t, "node maintenance off n1 --reason=")
+	assert.Contains(t, s.question(), `"switch"`)
+	s.press("\n").end(1)
+
+	succeeds(t, "node maintenance on n1")
+	assert.Contains(t, succeeds(t, "node maintenance on n1 --reason switch"), "without a reason")
+}
+
+func TestTimeoutBoundsTheMaintenanceOfOneNode(t *testing.T) {
+	silent := httptest.NewServer(http.HandlerFunc(func(_ http.ResponseWriter, r *http.Request) {
+		_, _ = io.Copy(io.Discard, r.Body) // only then does the server notice that the client has gone
+		<-r.Context().Done()
+	}))
+	defer silent.Close()
+
+	began := time.Now()
+	for _, verb := range []string{"on", "off"} {
+		assert.Contains(t, transcript("node maintenance "+verb+" n1 --reason fan --timeout 50ms --api "+silent.URL), "timeout 50ms")
+	}
+	assert.Less(t, time.Since(began), 25*time.Second, "a plan alone may take 30 s")
 }

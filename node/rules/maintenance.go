@@ -67,6 +67,13 @@ func (s *step) holdForPerson(m node.SetMaintenance) {
 	s.n.AddHold(node.Hold{Kind: node.HoldOperator, Reason: m.Reason})
 }
 
+// holdBesideOwn follows a PATCH that sets the flag. A maintenance of Ferrite's own would otherwise take that with it when it ends.
+func (s *step) holdBesideOwn() {
+	if s.old.Maintenance && !heldByPerson(s.old) {
+		s.n.AddHold(node.Hold{Kind: node.HoldBatch})
+	}
+}
+
 // protect adds a hold that keeps a machine from harm. It replaces a power failure, because that fault tells clients and
 // conductors of 0.5.0 that the whole maintenance ends when the BMC answers.
 func (s *step) protect(h node.Hold) {

@@ -212,3 +212,14 @@ func TestOnlyOneUsersReasonsHaveALatestOne(t *testing.T) { // G3
 	assert.Empty(t, hold("bob", "DIMM"))
 	assert.Empty(t, hold("ann", "testing"))
 }
+
+func TestAPatchOfTheFlagOutlastsAPowerFailure(t *testing.T) { // G3
+	r := installed(t, node.Manageable)
+	r.n.AddHold(node.Hold{Kind: node.HoldPower, Reason: "silent", Fault: node.FaultPower})
+	r.send(node.UpdateNode{Base: r.n.Outer, Want: &node.Node{Maintenance: true}, Changed: []string{"maintenance"}})
+	assert.Equal(t, "silent", r.n.MaintenanceReason)
+
+	r.send(node.RecoverySample{Rev: r.n.Rev, State: node.PowerOff})
+	assert.Empty(t, r.n.Fault)
+	assert.True(t, r.n.Maintenance)
+}

@@ -155,6 +155,7 @@ func (s *step) sideEffects(m node.UpdateNode) {
 	s.readdress()
 	if slices.Contains(m.Changed, "maintenance") && n.Maintenance {
 		s.expectRepair()
+		s.holdBesideOwn()
 	}
 	if slices.Contains(m.Changed, "deploy_interface") || m.ResetInterfaces { // the operator's choice outlasts the instance
 		n.DriverInternalInfo = node.Without(n.DriverInternalInfo, node.OriginalDeployKey, node.DetectedDeployKey)

@@ -26,7 +26,7 @@ type Maintenance struct {
 	Routine node.Hold // the hold that the request is taken to mean; zero = none
 }
 
-// RoutineHold returns the hold of a batch that all the nodes have; zero = there is none, or more than one.
+// RoutineHold returns the hold of a batch that several nodes all have; zero = there is none, or more than one.
 func RoutineHold(nodes []*node.Node) (routine node.Hold) {
 	counts := map[node.Hold]int{}
 	for _, n := range nodes {
@@ -35,11 +35,21 @@ func RoutineHold(nodes []*node.Node) (routine node.Hold) {
 		}
 	}
 
-	maps.DeleteFunc(counts, func(h node.Hold, count int) bool { return h.Kind != node.HoldBatch || count < len(nodes) })
+	maps.DeleteFunc(counts, func(h node.Hold, count int) bool { return h.Kind != node.HoldBatch || count < max(2, len(nodes)) })
 	if common := slices.Collect(maps.Keys(counts)); len(common) == 1 {
 		return common[0]
 	}
 	return node.Hold{}
+}
+
+// Warnings says that none of the nodes has the reason that a request ends, which may be a typo.
+func (m Maintenance) Warnings(nodes []*node.Node) []string {
+	endsOne := !m.Request.On && m.Request.Reason != ""
+	hasIt := func(n *node.Node) bool { return len(n.ReasonNamed(m.Request.Reason).Texts) > 0 }
+	if !endsOne || slices.ContainsFunc(nodes, hasIt) {
+		return nil
+	}
+	return []string{fmt.Sprintf("None of the nodes has the reason %q: give the exact text of a single reason.", clip(redact.URLSecrets(m.Request.Reason), textBytes/2))}
 }
 
 // Notices names the other holds of a node. A person is asked before the end of one that would not come back by itself.

@@ -26,6 +26,7 @@ func TestOnlyAHoldOfABatchThatAllNodesHaveIsRoutine(t *testing.T) {
 	nodes := []*node.Node{heldBy(rack, repair), heldBy(repair, rack), heldBy(rack), heldBy(node.Hold{Kind: node.HoldPower})}
 	assert.Equal(t, rack, RoutineHold(nodes[:3]))
 	assert.Zero(t, RoutineHold(nodes[2:]))
+	assert.Zero(t, RoutineHold(nodes[2:3]), "one node shows no routine")
 	assert.Zero(t, RoutineHold(nodes[:2]))
 }
 

@@ -11,10 +11,11 @@ import "ferrite/node"
 // followParent judges a difference that the power of an ancestor explains.
 func (r *reading) followParent() (verdict Verdict, found bool) {
 	for _, parent := range r.feeders() {
+		knownOn := parent.PowerState == node.PowerOn && !parent.Maintenance // P9
 		switch {
 		case parent.TargetPowerState != "" || owesStart(r.env, parent): // a later reading decides
 			return Verdict{Action: Note}, true
-		case r.State == node.PowerOff && parent.PowerState != node.PowerOn:
+		case r.State == node.PowerOff && !knownOn:
 			r.offWith(parent)
 			return r.believe(ParentOff), true
 		case r.State == node.PowerOn && r.startedWith(parent):

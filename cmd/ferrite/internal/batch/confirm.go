@@ -25,6 +25,13 @@ func (m *Runner) confirm(c *cobra.Command, what string, names []string) error {
 	order := consent.Order{What: what, Verb: j.request.Verb, Target: j.request.Target, Names: names, Selected: Selects(c), API: j.api}
 	order.Installer = m.Installer
 	order.Plan = func(ctx context.Context) (*client.Plan, error) { return j.plan(ctx, names) }
+	if m.Notices && len(names) == 1 { // a silent conductor must not hold up one node for longer than its user allows
+		order.Plan = func(ctx context.Context) (*client.Plan, error) {
+			ctx, cancel := m.Bounded(ctx)
+			defer cancel()
+			return j.plan(ctx, names)
+		}
+	}
 	switch {
 	case j.api == nil:
 	case j.dryRun:

@@ -155,7 +155,8 @@ func (m *Runner) Run(c *cobra.Command, what string, names []string, do func(ctx 
 	if err != nil || m.job.detach {
 		return err
 	}
-	if m.Revise != nil && !m.job.dryRun {
+	accepted := results.failures() < len(names) && !m.job.dryRun
+	if m.Revise != nil && accepted {
 		results.revise(m.job.end, m.Revise(c.Context()))
 	}
 	return m.report(c, what, names, results)
@@ -171,12 +172,17 @@ func (m *Runner) saysPending() bool {
 const failure = "failed: "
 
 func (m *Runner) one(ctx context.Context, name string, do func(context.Context, string) (string, error)) (string, error) {
-	if m.timeout > 0 {
-		var cancel context.CancelFunc
-		ctx, cancel = context.WithTimeoutCause(ctx, m.timeout, fmt.Errorf("timeout %s", m.timeout))
-		defer cancel()
-	}
+	ctx, cancel := m.Bounded(ctx)
+	defer cancel()
 	return do(ctx, name)
+}
+
+// Bounded returns a context that ends after --timeout, if that is given.
+func (m *Runner) Bounded(ctx context.Context) (context.Context, context.CancelFunc) {
+	if m.timeout <= 0 {
+		return context.WithCancel(ctx)
+	}
+	return context.WithTimeoutCause(ctx, m.timeout, fmt.Errorf("timeout %s", m.timeout))
 }
 
 // nodeReason is why a node failed, without its name, so that identical failures are grouped.

@@ -5,7 +5,9 @@ package node
 
 import (
 	"context"
+	"errors"
 	"fmt"
+	"net/http"
 	"strings"
 
 	"github.com/spf13/cobra"
@@ -14,6 +16,7 @@ import (
 	"ferrite/cmd/ferrite/internal/batch"
 	"ferrite/cmd/ferrite/internal/cmdutil"
 	"ferrite/cmd/ferrite/internal/ui"
+	"ferrite/internal/errcode"
 )
 
 // maintenance is the command "node maintenance".
@@ -76,33 +79,51 @@ func (m *maintenance) begin(c *cobra.Command, api *client.Client, names []string
 	return m.send(c, api, names, job, func(ctx context.Context, name string) error { return api.SetMaintenance(ctx, name, m.reason) })
 }
 
-// warnOfReplacing names the reason that a request for one node would remove. The request itself reports a node that cannot be read.
+// warnOfReplacing names the reason that a request for one node would remove, and has a person asked.
 func (m *maintenance) warnOfReplacing(c *cobra.Command, api *client.Client, name string) {
-	n, err := api.GetNode(c.Context(), name)
-	if err != nil {
+	ctx, cancel := m.Bounded(c.Context())
+	defer cancel()
+	loss := m.lossOf(api.GetNode(ctx, name))
+	if loss == "" {
 		return
 	}
 
-	isNew := n.MaintenanceReason != "" && n.MaintenanceReason != m.reason
-	isFault := n.Fault != "" && strings.HasPrefix(n.LastError, n.MaintenanceReason) // a fault stays
-	if !isNew || isFault {
-		return
-	}
-
-	ui.Warn(c.ErrOrStderr(), fmt.Sprintf("%s is in maintenance for %.500q, and this request replaces that reason. "+
-		"To add yours instead, name the node with --select.", ui.Plain(name), n.MaintenanceReason))
+	ui.Warn(c.ErrOrStderr(), ui.Plain(name)+" "+loss+". To add your reason instead, name the node with --select.")
 	m.Question = "Replace it?"
 	m.OnlyIfTyped = true
 }
 
+// lossOf says what that request would replace; "" = nothing.
+func (m *maintenance) lossOf(n *client.Node, readErr error) string {
+	if client.Status(readErr) >= http.StatusInternalServerError {
+		return "could not be read, so this request may replace another reason"
+	}
+	if readErr != nil || !n.Maintenance { // the request itself reports such an error
+		return ""
+	}
+
+	isFault := n.Fault != "" && strings.HasPrefix(n.LastError, n.MaintenanceReason)
+	switch {
+	case n.MaintenanceReason == m.reason:
+		return ""
+	case n.MaintenanceReason == "":
+		return "is in maintenance without a reason, and this request replaces that maintenance"
+	case isFault: // it stays
+		return ""
+	default:
+		return fmt.Sprintf("is in maintenance for %.500q, and this request replaces that reason", n.MaintenanceReason)
+	}
+}
+
 func (m *maintenance) end(c *cobra.Command, api *client.Client, names []string, many bool) error {
-	if c.Flags().Changed("reason") && m.reason == "" {
+	isEmpty := c.Flags().Changed("reason") && m.reason == ""
+	if isEmpty {
 		ui.Warn(c.ErrOrStderr(), "--reason is empty, so it does not limit the request to one reason")
 	}
 
 	ordinary := many || m.reason != "" // otherwise the user names one node, and so has checked its machine
 	checked := m.evenIfInUse || !ordinary
-	m.Notices = ordinary
+	m.Notices = ordinary || isEmpty
 	api = api.SelectedBy(m.ReasonTerms())
 	if !checked {
 		api = api.InBatch()
@@ -117,7 +138,7 @@ func (m *maintenance) end(c *cobra.Command, api *client.Client, names []string, 
 	if m.reason != "" {
 		job.Args["reason"] = m.reason
 		unset = func(ctx context.Context, name string) error {
-			return api.EndMaintenanceReason(ctx, name, m.reason, checked)
+			return explainOldConductor(api.EndMaintenanceReason(ctx, name, m.reason, checked))
 		}
 	}
 
@@ -127,8 +148,17 @@ func (m *maintenance) end(c *cobra.Command, api *client.Client, names []string, 
 	return m.send(c, api, names, job, unset)
 }
 
+func explainOldConductor(err error) error {
+	if cmdutil.IsUnknownRoute(err) {
+		return errcode.Mark(client.CodeOf(err), errors.New("--reason needs a conductor of 0.9.0: use --select maintenance_reason=REASON"))
+	}
+	return err
+}
+
 // tellWhichStay returns the outcome of each node after a request that may have left other reasons.
 func (m *maintenance) tellWhichStay(ctx context.Context) func(name string) string {
+	ctx, cancel := m.Bounded(ctx)
+	defer cancel()
 	_, stays, err := batch.SelectNodes(ctx, m.API, "maintenance=true")
 	return func(name string) string {
 		switch {
