@@ -163,6 +163,13 @@ func TestAListWaitsOnlyAfterItsLastOutlet(t *testing.T) {
 	assert.Equal(t, "power_wait=0\npower_wait=4\n", awaitText(t, seen))
 }
 
+func TestAListIsSplitAtTheAgentsOwnSeparator(t *testing.T) {
+	t.Parallel()
+	seen := filepath.Join(t.TempDir(), "options")
+	askAdapter(t, map[string]any{"system": "1,5:6"}, plugAgent(t, `echo "$options" | grep ^plug= >>`+seen), "plug_separator=:")
+	assert.Equal(t, "plug=1,5\nplug=6\n", awaitText(t, seen))
+}
+
 // A PDU with one session greets and hangs up while an admin is logged in. A pause would leave a rebooted machine off.
 func TestABusyDeviceIsNoRefusedLogin(t *testing.T) {
 	t.Parallel()

@@ -23,7 +23,8 @@ func (k unknownKey) Type() string                      { return k.kind }
 func (k unknownKey) Marshal() []byte                   { return k.blob }
 func (unknownKey) Verify([]byte, *ssh.Signature) error { return errors.ErrUnsupported }
 
-var typeAndKey = regexp.MustCompile(`([\w.@-]+)[ \t]+(AAAA\S+)`)
+// typeAndKey matches the start of a line: its options, which may have blanks between quotes, its type and its key.
+var typeAndKey = regexp.MustCompile(`^\s*((?:[^\s"]|"(?:[^"\\]|\\.)*")+[ \t]+)??([\w.@-]+)[ \t]+(AAAA\S+)`)
 
 // standIn replaces an unknown key in its line, so that the library reads the options and the comment.
 const standIn = "ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAIAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAA"
@@ -32,16 +33,16 @@ const standIn = "ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAIAAAAAAAAAAAAAAAAAAAAAAAAAA
 func parseKeyLine(line string) (key ssh.PublicKey, comment string, options []string, err error) {
 	key, comment, options, _, err = ssh.ParseAuthorizedKey([]byte(line))
 	found := typeAndKey.FindStringSubmatch(line)
-	if err == nil || found == nil || isKnownType(found[1]) {
+	if err == nil || found == nil || isKnownType(found[2]) {
 		return key, comment, options, err
 	}
 
-	blob, err := base64.StdEncoding.DecodeString(found[2])
-	unknown := unknownKey{kind: found[1], blob: blob}
+	blob, err := base64.StdEncoding.DecodeString(found[3])
+	unknown := unknownKey{kind: found[2], blob: blob}
 	if err != nil || !unknown.isWellFormed() {
 		return nil, "", nil, errors.New("the key is damaged")
 	}
-	_, comment, options, _, err = ssh.ParseAuthorizedKey([]byte(strings.Replace(line, found[0], standIn, 1)))
+	_, comment, options, _, err = ssh.ParseAuthorizedKey([]byte(found[1] + standIn + line[len(found[0]):]))
 	return unknown, comment, options, err
 }
 

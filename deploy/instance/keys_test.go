@@ -53,7 +53,7 @@ func TestKeysOfUnknownTypesArePassedOn(t *testing.T) {
 	}
 	for line, want := range map[string]string{
 		dsaKey:                                        "SSH key 2 is a DSA key",
-		`command="echo a b",no-pty ` + dsaKey:         "SSH key 2 is a DSA key",
+		`command="echo AAAAb",no-pty ` + dsaKey:       "SSH key 2 is a DSA key",
 		lineOf("ssh-next@example.com", "key"):         `SSH key 2 has the unknown type "ssh-next@example.com"`,
 		lineOf("ssh-dss-cert-v01@openssh.com", "key"): "SSH key 2 is a certificate",
 	} {
