@@ -166,7 +166,8 @@ func (a *nodeActor) restoresLine() bool { return a.console.hasLine && a.n.Restor
 func (a *nodeActor) lineMustWait() bool {
 	barred := a.n.Quarantined != "" || a.guest || a.f.running.draining.Load()
 	asksBMC := a.requests.reading != nil || a.console.preparing.Load()
-	return barred || asksBMC || a.fence.left() > 0 // S11
+	tooEarly := a.fence.left() > 0 || a.n.LoginsReserved(a.f.cfg.Clock()) // S11, S26
+	return barred || asksBMC || tooEarly
 }
 
 // beforeRestore runs work outside the actor. If it returns true, the line is restored as soon as the node is idle.

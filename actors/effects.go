@@ -165,6 +165,10 @@ func (a *nodeActor) read(c actor.Context, q *call) {
 		q.answer(nil, err)
 		return
 	}
+	if err := a.f.mayRead(a.n, q.msg); err != nil {
+		q.answer(nil, err)
+		return
+	}
 	d := a.f.driver(a.n, "management")
 	if d == nil || d.Boot == nil {
 		q.answer(nil, operation.Unsupported(q.msg.MsgName(), a.n, "get_boot_device"))

@@ -72,6 +72,10 @@ func (f viewpoint) facts(n *node.Node, m node.Msg) node.Facts {
 	if _, ok := m.(node.DeleteNode); ok && f.skills.Of(n, "network").BindsVIFs() {
 		x.InNeutron = f.records(n.UUID).InNeutron()
 	}
+	if _, ok := m.(node.SetBMCPassword); ok {
+		d := f.driver(n, "power")
+		x.ChangesPasswords, x.AtSameHost = d != nil && d.Password != nil, f.atSameHost(n)
+	}
 	if _, ok := m.(node.SetConsole); ok {
 		x.ConsoleInvalid = f.checks.Info(n, "console")
 	}

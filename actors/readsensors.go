@@ -36,6 +36,9 @@ func readsSensors(m node.Msg) bool {
 // readSensors answers these messages. Identical requests share a reading while it runs. The key has the revision, so that a read after
 // a change never joins a read from before it.
 func (f *Fleet) readSensors(ctx context.Context, n *node.Node, meta node.Meta, m node.Msg) (any, error) {
+	if err := f.mayRead(n, m); err != nil {
+		return nil, err
+	}
 	result := f.reads.DoChan(fmt.Sprintf("%s %d %T%v", n.UUID, n.Rev, m, m), func() (value any, err error) {
 		if !f.running.begin() {
 			return nil, errDraining(m, n.UUID)

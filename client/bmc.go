@@ -4,12 +4,15 @@
 package client
 
 import (
+	"cmp"
 	"context"
+	"errors"
 	"net/http"
 	"net/url"
 	"strconv"
 	"time"
 
+	"ferrite/internal/errcode"
 	"ferrite/node"
 )
 
@@ -125,6 +128,26 @@ func (c *Client) Identify(ctx context.Context, ident string, span time.Duration)
 // ResetBMC restarts a machine's BMC, not the machine. It returns once the reset has been accepted.
 func (c *Client) ResetBMC(ctx context.Context, ident string, cold bool) error {
 	return c.call(ctx, http.MethodPost, nodePath(ident, "vendor_passthru", "bmc_reset"), map[string]any{"warm": !cold}, nil)
+}
+
+// SetBMCPassword has the password of a node's BMC changed to one of 8 to 16 printable ASCII characters. key is a label for what that was
+// made from. It returns once the request has been accepted, and may be repeated. A service before 0.9.0 answers 404.
+func (c *Client) SetBMCPassword(ctx context.Context, ident, password, key string) error {
+	return c.call(ctx, http.MethodPut, extensionPath(ident, "bmc-password"), map[string]any{"password": password, "key": key}, nil)
+}
+
+// WaitBMCPassword polls a node until that change has ended. It returns the node also if the change has failed.
+func (c *Client) WaitBMCPassword(ctx context.Context, ident, key string) (*Node, error) {
+	n, err := c.wait(ctx, ident, "a new BMC password", func(n *Node) (bool, bool) {
+		return n.DriverInternalInfo[node.PasswordChangeKey] != node.PasswordChanging, false
+	})
+	if err != nil {
+		return n, err
+	}
+	if info := n.DriverInternalInfo; info[node.PasswordChangeKey] != nil || info[node.PasswordKeyKey] != key {
+		return n, errcode.Mark(errcode.OperationFailed, errors.New(cmp.Or(n.LastError, "the node does not have the new password: see its timeline")))
+	}
+	return n, nil
 }
 
 // GetBootDevice returns the device that a machine boots from next.

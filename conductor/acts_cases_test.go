@@ -51,6 +51,7 @@ var actCases = []actCase{
 		a.request("DELETE", "x/@/events", "")
 		a.request("POST", "@/vendor_passthru/bmc_reset", `{}`)
 	}},
+	{"password", allBMCs, 0, func(a *actTrial) { a.request("PUT", "x/@/bmc-password", passwordRequest) }},
 	{"NMI", append(hpeBMC, ipmiBMC...), gate.MayCrash, func(a *actTrial) {
 		a.power("power on")
 		a.request("PUT", "@/management/inject_nmi", `{}`)

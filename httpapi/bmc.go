@@ -35,6 +35,9 @@ func bmcRoutes() []route {
 	}, {
 		method: put, path: "/x/nodes/{node}/identify", rule: policy.Must("node:set_indicator_state"), handle: identifyNode, rank: node.RankCommand,
 		doc: openapi.NoContent("Switch a machine's identify light", openapi.Object("seconds", "int", "state", openapi.Enum("on", "off"))),
+	}, {
+		method: put, path: "/x/nodes/{node}/bmc-password", rule: policy.Must("node:set_bmc_password"), handle: strict(withNode(setBMCPassword)), rank: node.RankCommand,
+		doc: openapi.Accepted("Change the password of a node's BMC", openapi.Object("password!", "string", "key!", "string")),
 	}}
 }
 

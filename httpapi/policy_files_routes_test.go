@@ -61,6 +61,7 @@ var closedBy = map[string][]string{
 	"node:bios:get":            {"GET baselines", "GET baselines/{baseline}", "GET drift", "GET nodes/{node}/baseline"},
 	"node:set_provision_state": {"POST nodes/{node}/deploy", "POST nodes/{node}/rebuild", "POST nodes/{node}/check/deploy", "POST nodes/{node}/release"},
 	"node:set_indicator_state": {"PUT nodes/{node}/identify"},
+	"node:update:driver_info":  {"PUT nodes/{node}/bmc-password"},
 	"node:vif:attach":          {"PUT nodes/{node}/vifs"},
 	"conductor:get":            {"GET cluster", "GET cluster/owners", "GET user-files"},
 	"node:clear_maintenance":   {"POST nodes/{node}/maintenance/end"},

@@ -108,6 +108,9 @@ func openVNC(r *request) error {
 	if n == nil {
 		return refuse(node.Forbidden, `This console link is wrong or has expired, or the console was disabled. Get a new one from the node's page or "baremetal node console show".`)
 	}
+	if n.LoginsReserved(time.Now()) { // S26
+		return refuse(node.Conflict, "The BMC's password is being changed, or that has failed. Try again later.")
+	}
 	if !r.wantsWebSocket() {
 		r.validator.volatile = true
 		r.json(http.StatusOK, wire.AppendValue(r.buffer(), map[string]any{"name": cmp.Or(n.Name, n.UUID), "may_write": mayWrite}))

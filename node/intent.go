@@ -101,7 +101,7 @@ func (n *Node) Forgotten() bool {
 
 // Commands reports whether an effect may send mutating commands, for which a foreign permit must have ended.
 func Commands(e Effect) bool {
-	return !slices.Contains([]EffectKind{None, Verify, HoldOff, FollowStep, AwaitOff}, e.Kind)
+	return !slices.Contains([]EffectKind{None, Verify, HoldOff, FollowStep, AwaitOff, TryPassword}, e.Kind)
 }
 
 // InBand reports whether a paused operation waits for a step that the agent runs.

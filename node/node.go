@@ -253,6 +253,8 @@ type Intent struct {
 	Boot *AgentBoot `json:",omitzero"` // fast track: what the flow's agent was booted from; nil = it must not be kept
 
 	Released *Released `json:",omitzero"` // VerbRelease: the operation that is ended
+
+	Change *PasswordChange `json:",omitzero"` // VerbPassword; it is replaced, never written to
 }
 
 // StepSpec is one deploy, clean, verify or service step (spec flows.md section 2).

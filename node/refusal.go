@@ -13,6 +13,8 @@ type Refusal struct {
 	At    time.Time // of the last one, by the wall clock of the conductor that was refused
 	Times int       // in a row
 	Until time.Time `json:",omitzero"` // when the driver resumes its readings, for people; zero = it has not said
+
+	ByChange bool `json:",omitzero"` // a change of the password has counted it, and no driver (S26); from cluster version 7 on
 }
 
 // Asked reports whether a user's request opened the operation, rather than the conductor.

@@ -22,6 +22,7 @@ import (
 // keyLives says of each key of driver_internal_info whether clients see its value, and what a restore does with it (L6).
 var keyLives = map[[2]string]string{
 	{"shown", "kept"}: `agent_last_heartbeat agent_url agent_verify_ca agent_version allocated_ipmi_terminal_port
+		bmc_login_change bmc_login_key bmc_login_set_at
 		auto_discovered automatic_lessee automatic_lessee_instance bmc_updated_at cinder_attachments
 		claimed_media console_session deploy_boot_mode detected_deploy_interface displaced_media
 		enrolled_in_use firmware_write_wait former_network_data glance_images hardware_manager_version

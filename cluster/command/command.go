@@ -54,6 +54,7 @@ var messages = func() map[string]reflect.Type {
 		node.RefreshHardware{},
 		node.GetConfirmed{},
 		node.ClearEvents{},
+		node.SetBMCPassword{},
 		node.SetConsole{},
 		node.SetTraits{},
 		node.SetRaidConfig{},

@@ -33,6 +33,7 @@ func TestRequestsComeBackAsSent(t *testing.T) {
 		node.CallVendor{Method: "send_raw", Raw: []byte{6, 1}},
 		node.Identify{Span: -1},
 		node.ClearEvents{},
+		node.SetBMCPassword{Password: "Kq7mW4-zT9xH2bR", Key: "2027a"},
 		node.RefreshHardware{},
 		node.AttachMedia{Device: node.MediaCD, URL: "http://images.example/a.iso"},
 		node.DetachMedia{Devices: node.MediaDevices},

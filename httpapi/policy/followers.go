@@ -48,6 +48,7 @@ var followers = map[string]follower{
 	"node:event_log:clear":  {needs: []string{"node:history:get", "node:set_maintenance"}},
 	"node:hardware:refresh": {needs: []string{"node:inventory:get", "node:set_provision_state"}},
 	"node:release":          {needs: []string{"node:set_provision_state", "node:set_power_state"}},
+	"node:set_bmc_password": {needs: []string{"node:update:driver_info"}},
 	"node:vif:record":       {needs: []string{"node:vif:attach", "node:vif:detach"}},
 
 	"node:enroll":        {needs: slices.Concat(seeNodes, []string{"node:create", "node:get:driver_info", "port:list"})},

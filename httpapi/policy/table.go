@@ -133,6 +133,7 @@ var Rules = []Rule{
 	{"node:event_log:get", Reader, Reader, None, OwnerService},
 	{"node:hardware:refresh", Member, Member, None, NoService},
 	{"node:event_log:clear", Member, Manager, None, NoService},
+	{"node:set_bmc_password", Admin, None, None, NoService},
 	{"node:release", Admin, None, None, NoService},
 	{"node:vif:record", Admin, None, None, NoService},
 	{"image:get", Reader, Reader, Reader, OwnerService},

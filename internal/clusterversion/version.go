@@ -55,12 +55,15 @@ var JobReason = Feature{Name: "ending one reason for maintenance in a job", Need
 // OffWithParent stores that a child went off with its parent. A member of 0.8.0 would drop that at its next commit.
 var OffWithParent = Feature{Name: "remembering that a child went off with its parent", Needs: V7}
 
+// BMCPasswords changes the passwords of BMCs. A member of 0.8.0 could not continue such an operation, and would log in beside it.
+var BMCPasswords = Feature{Name: "changing the password of a BMC", Needs: V7}
+
 // RebuildDisk lets a rebuild name its disk, and compares root disks instead of their spellings. A member of 0.8.0 would
 // fail such a job, and call the same deployment different.
 var RebuildDisk = Feature{Name: "choosing the root disk of a rebuild", Needs: V7}
 
 // features are those that need more than the Floor.
-var features = []Feature{JobPace, JobReason, OffWithParent, RebuildDisk}
+var features = []Feature{JobPace, JobReason, OffWithParent, RebuildDisk, BMCPasswords}
 
 // Has reports whether a cluster of this version may use a feature.
 func (v Version) Has(f Feature) bool { return v >= f.Needs }

@@ -101,6 +101,7 @@ var steps = map[string]string{
 	"check_boot_settings":                          "checking boot mode and secure boot",
 	"management.reset_secure_boot_keys_to_default": "resetting the secure boot keys",
 	"management.clear_secure_boot_keys":            "deleting the secure boot keys",
+	"management.set bmc password":                  "logging in",
 	"management.set_bmc_clock":                     "setting the BMC's clock",
 	"management.verify_bmc_clock":                  "checking the BMC's clock",
 	"management.clear_job_queue":                   "clearing the BMC's job queue",

@@ -42,6 +42,11 @@ var fields = []Field{
 	{Name: "mac", Title: "MAC", Kind: MAC, Rule: "port:list", Source: Elsewhere, many: true},
 	{Name: "ip", Title: "IP", Kind: IP, list: staticAddresses, many: true},
 	{Name: "bmc", Title: "BMC", Kind: Host, Rule: "node:get:driver_info", Source: Driver},
+	{Name: "bmc_password_key", Title: "BMC password key", Rule: "node:get:driver_internal_info", text: (*node.Node).PasswordKey},
+	{
+		Name: "bmc_password_set_at", Title: "BMC password set", Rule: "node:get:driver_internal_info",
+		text: func(n *node.Node) string { return node.Text(n.DriverInternalInfo[node.PasswordSetAtKey]) },
+	},
 
 	{Name: "baseline", Title: "Baseline", Rule: seeBaselines, Source: Baselines, many: true},
 	{Name: "drift", Title: "Drift", Rule: seeBaselines, Source: Baselines, allowed: []string{"equal", "different", "pending", "unknown", ""}, normalize: strings.ToLower},

@@ -74,6 +74,8 @@ func (s *step) dispatch() (node.Decision, error) {
 		return s.onRestoreLine()
 	case node.RunChildStep:
 		return s.onRunChildStep(m)
+	case node.SetBMCPassword:
+		return s.onSetBMCPassword(m)
 	case node.SetBootDevice:
 		return s.onSetBootDevice(m)
 	case node.SetBootMode:

@@ -58,6 +58,8 @@ var verbOfRequest = map[string]string{
 	node.Passthru{}.MsgName():      node.VerbPassthru,
 	node.AttachMedia{}.MsgName():   node.VerbAttachMedia,
 	node.DetachMedia{}.MsgName():   node.VerbDetachMedia,
+
+	node.SetBMCPassword{}.MsgName(): node.VerbPassword,
 }
 
 // opens is the verb of the operation that an event of the FSM begins, "" = none.

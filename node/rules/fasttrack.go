@@ -225,7 +225,7 @@ func leavesAgent(i *node.Intent) bool {
 	if i.IsPowerAction() {
 		return i.Target == node.PowerOn
 	}
-	return slices.Contains([]string{node.VerbConsole, node.VerbIdentify, node.VerbIndicator, node.VerbClearLog}, i.Verb)
+	return slices.Contains([]string{node.VerbConsole, node.VerbIdentify, node.VerbIndicator, node.VerbClearLog, node.VerbPassword}, i.Verb)
 }
 
 // forgetUnprovenAgent begins a flow of a node with fast track. An earlier version, or a restore, may have left the address of an agent

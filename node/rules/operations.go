@@ -41,6 +41,8 @@ func init() { // the rules refer to the table, and the table to the rules
 		node.VerbRelease:  {acts: gate.Reads, effect: holdOff, phase: "hold", done: (*step).released},
 		node.VerbSteps:    {acts: gate.Resumes, effect: (*step).nextStep, done: (*step).stepsDone, through: []string{"power"}},
 
+		node.VerbPassword: {acts: gate.Configures, effect: (*step).resumePassword, done: (*step).passwordDone, through: []string{"power"}},
+
 		node.VerbAttachMedia: managementOperation(gate.SetsBoot, attachEffect, (*step).attachDone),
 		node.VerbDetachMedia: managementOperation(gate.SetsBoot, detachEffect, (*step).detachDone),
 		node.VerbIndicator:   managementOperation(gate.Reads, indicatorEffect, (*step).indicatorDone),

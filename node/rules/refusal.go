@@ -25,6 +25,16 @@ func (s *step) letIn(m node.Done) {
 	}
 }
 
+// forgetRefusals follows a change of the login.
+func (s *step) forgetRefusals() {
+	n := s.n
+	n.Refused = nil
+	if n.SSH != nil {
+		n.SSH = new(*n.SSH)
+		n.SSH.Refused = nil
+	}
+}
+
 // keepRefusal records a refusal and reports whether the record changed; nil is ignored.
 func (s *step) keepRefusal(r *node.Refusal) bool {
 	if r == nil {

@@ -181,6 +181,8 @@ func effect(e node.Effect) string {
 		text += ", " + e.Mode
 	case node.SwitchSecureBoot:
 		text += fmt.Sprintf(", %v", e.On)
+	case node.TryPassword, node.SendPassword:
+		text += fmt.Sprintf(", %q", e.Step.Args["password"])
 	case node.Verify, node.SendNMI, node.HoldOff, node.ResetBMC, node.SendRaw, node.Light, node.ClearLog, node.None:
 	}
 	if e.Class != node.Repeat {

@@ -145,11 +145,8 @@ func (s *step) patchRules(op string, m node.UpdateNode) error {
 func (s *step) sideEffects(m node.UpdateNode) {
 	n := s.n
 	if !sameLogin(s.env.Facts.Drivers, s.old, n) {
-		n.Refused = nil
-		if n.SSH != nil {
-			n.SSH = new(*n.SSH)
-			n.SSH.Refused = nil
-		}
+		s.forgetRefusals()
+		s.forgetPasswordKey()
 	}
 	s.moved()
 	s.readdress()

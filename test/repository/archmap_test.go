@@ -41,16 +41,17 @@ var (
 
 // house is the map: each package of ours, what it may import, and why. A row "folder/*" stands for all packages in that folder.
 var house = map[string]place{
-	"node/gate":            {0, nil, "which protection stops which act; it knows no nodes"},
-	"node":                 {0, []string{"node/gate"}, "the record of a node and its vocabulary; it knows no rule"},
-	"node/internal/stake":  {0, []string{"node", "node/gate"}, "whose machine or data an act would reach"},
-	"node/flowplan":        {0, []string{"node", "node/internal/stake", "node/gate"}, "what a request would do; it decides nothing"},
-	"node/protection":      {0, []string{"node", "node/internal/stake", "node/gate", "node/flowplan"}, "what protects a machine, in words too; it changes no record"},
-	"node/internal/belief": {0, []string{"node", "node/gate", "node/protection"}, "what is believed about a machine's power; it writes no history and starts no operation"},
-	"node/rules":           {0, []string{"node", "node/internal/belief", "node/internal/stake", "node/gate", "node/flowplan", "node/protection"}, "the rules of a node: pure, so that they can be replayed and told as stories"},
-	"inventory":            {0, []string{"node", "node/gate", "node/protection"}, "the rules of what hangs on a node; it speaks node's words"},
-	"inventory/health":     {0, []string{"node"}, "turns what BMCs show into problems over time; drivers speak its words"},
-	"httpapi/policy":       {0, nil, "who may do what: roles and projects, without HTTP or Keystone"},
+	"node/gate":              {0, nil, "which protection stops which act; it knows no nodes"},
+	"node":                   {0, []string{"node/gate"}, "the record of a node and its vocabulary; it knows no rule"},
+	"node/internal/stake":    {0, []string{"node", "node/gate"}, "whose machine or data an act would reach"},
+	"node/flowplan":          {0, []string{"node", "node/internal/stake", "node/gate"}, "what a request would do; it decides nothing"},
+	"node/protection":        {0, []string{"node", "node/internal/stake", "node/gate", "node/flowplan"}, "what protects a machine, in words too; it changes no record"},
+	"node/internal/belief":   {0, []string{"node", "node/gate", "node/protection"}, "what is believed about a machine's power; it writes no history and starts no operation"},
+	"node/internal/rotation": {0, []string{"node"}, "how a BMC's password is changed; it sees no password"},
+	"node/rules":             {0, []string{"node", "node/internal/belief", "node/internal/rotation", "node/internal/stake", "node/gate", "node/flowplan", "node/protection"}, "the rules of a node: pure, so that they can be replayed and told as stories"},
+	"inventory":              {0, []string{"node", "node/gate", "node/protection"}, "the rules of what hangs on a node; it speaks node's words"},
+	"inventory/health":       {0, []string{"node"}, "turns what BMCs show into problems over time; drivers speak its words"},
+	"httpapi/policy":         {0, nil, "who may do what: roles and projects, without HTTP or Keystone"},
 
 	"deploy/imageserver":          {0, []string{"internal/trust"}, "the authorities and the login for servers of images; it knows no nodes"},
 	"deploy/imageserver/registry": {0, []string{"deploy/imageserver", "internal/trust"}, "disk images in OCI registries; it knows no nodes"},
@@ -233,9 +234,11 @@ var house = map[string]place{
 	"cmd/ferrite/internal/replay":    {5, []string{"cmd/ferrite/internal/recording", "sim"}, "serves a recording, and knows no driver"},
 	"cmd/ferrite/internal/bmccheck":  {5, []string{"internal/shared/plugin", "bmc", "bmc/ipmi", "bmc/ipmi/engine", "bmc/redfish", "bmc/redfish/engine", "bmc/redfish/http1", "cmd/ferrite/internal/readonly", "cmd/ferrite/internal/recording", "inventory/health", "node"}, "the only user of drivers without a conductor, so always behind the filter (B1)"},
 
+	"cmd/ferrite/internal/passwordkey": {5, []string{"cmd/ferrite/internal/cmdutil", "conductor/clusterkey"}, "derives passwords, and sends them nowhere"},
+
 	"cmd/ferrite/internal/arrival": {5, []string{"cmd/ferrite/internal/settings", "conductor/join"}, "makes each host's files from Ironic's; it writes nothing"},
 
-	"cmd/ferrite/internal/*": {5, append([]string{"internal/shared/pace", "internal/shared/plugin", "cmd/ferrite/internal/arrival", "cmd/ferrite/internal/bmccheck", "cmd/ferrite/internal/recording", "cmd/ferrite/internal/replay", "cmd/ferrite/internal/sdnotify", "cmd/ferrite/internal/ui", "cmd/ferrite/internal/cmdutil", "cmd/ferrite/internal/consent", "cmd/ferrite/internal/batch", "cmd/ferrite/internal/install", "cmd/ferrite/internal/settings", "bench", "client", "conductor", "conductor/certs", "conductor/clusterkey", "conductor/drivers", "conductor/join", "deploy/boot", "deploy/configdrive", "deploy/image", "fleet/enroll", "fleet/enroll/export", "openstack/neutron", "notify/embedded", "persistence/archive", "persistence/datadir", "persistence/raftstore", "persistence/seal", "sim", "sim/agents", "sim/redfish"}, contracts...), "one package for each command group, and none imports another"},
+	"cmd/ferrite/internal/*": {5, append([]string{"internal/shared/pace", "internal/shared/plugin", "cmd/ferrite/internal/arrival", "cmd/ferrite/internal/passwordkey", "cmd/ferrite/internal/bmccheck", "cmd/ferrite/internal/recording", "cmd/ferrite/internal/replay", "cmd/ferrite/internal/sdnotify", "cmd/ferrite/internal/ui", "cmd/ferrite/internal/cmdutil", "cmd/ferrite/internal/consent", "cmd/ferrite/internal/batch", "cmd/ferrite/internal/install", "cmd/ferrite/internal/settings", "bench", "client", "conductor", "conductor/certs", "conductor/clusterkey", "conductor/drivers", "conductor/join", "deploy/boot", "deploy/configdrive", "deploy/image", "fleet/enroll", "fleet/enroll/export", "openstack/neutron", "notify/embedded", "persistence/archive", "persistence/datadir", "persistence/raftstore", "persistence/seal", "sim", "sim/agents", "sim/redfish"}, contracts...), "one package for each command group, and none imports another"},
 	"cmd/ferrite":            {6, []string{"client", "inventory/wire", "cmd/ferrite/internal/*", "cmd/ferrite/internal/cmdutil", "cmd/ferrite/internal/settings", "cmd/ferrite/internal/ui", "node", "persistence/raftstore", "inventory/selector"}, "the list of commands, signals, completion and the version"},
 	"test":                   {5, append([]string{"bench", "conductor", "sim", "sim/agents", "client"}, contracts...), "drives the real binary"},
 }
@@ -258,7 +261,7 @@ var floors = [][]string{
 	},
 	{"conductor/drivers", "conductor/admin", "conductor/agreement", "conductor/founding", "conductor/clusterkey", "conductor/certs", "conductor/join", "conductor"},
 	{"cmd/ferrite/internal/readonly", "cmd/ferrite/internal/recording", "cmd/ferrite/internal/replay", "cmd/ferrite/internal/bmccheck", "cmd/ferrite/internal/*"},
-	{"cmd/ferrite/internal/ui", "cmd/ferrite/internal/cmdutil", "cmd/ferrite/internal/consent", "cmd/ferrite/internal/batch", "cmd/ferrite/internal/install", "cmd/ferrite/internal/settings", "cmd/ferrite/internal/arrival", "cmd/ferrite/internal/*"},
+	{"cmd/ferrite/internal/ui", "cmd/ferrite/internal/cmdutil", "cmd/ferrite/internal/consent", "cmd/ferrite/internal/batch", "cmd/ferrite/internal/install", "cmd/ferrite/internal/settings", "cmd/ferrite/internal/arrival", "cmd/ferrite/internal/passwordkey", "cmd/ferrite/internal/*"},
 }
 
 // fence restricts a library to the packages that wrap it.
@@ -296,7 +299,7 @@ var purity = struct {
 	packages, stdlib, time []string
 	why                    string
 }{
-	[]string{"node", "node/gate", "node/flowplan", "node/protection", "node/internal/belief", "node/rules", "inventory", "httpapi/policy", "httpapi/policy/internal/oslo"},
+	[]string{"node", "node/gate", "node/flowplan", "node/protection", "node/internal/belief", "node/internal/rotation", "node/rules", "inventory", "httpapi/policy", "httpapi/policy/internal/oslo"},
 	[]string{
 		"bytes", "cmp", "crypto/sha1", "crypto/sha256", "crypto/subtle", "encoding/base64", "encoding/binary", "encoding/hex", "errors", "fmt", "iter", "maps", "math", "math/bits", "net/netip", "reflect",
 		"regexp", "slices", "sort", "strconv", "strings", "time", "unicode", "unicode/utf8", "unique",

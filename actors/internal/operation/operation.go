@@ -117,6 +117,8 @@ func (o *Op) Perform(e node.Effect) (done node.Done, finished bool) {
 		return o.change(latency.NMI, o.newBudget(d, d.Caps.Finish), o.setPower(d, bmc.NMI))
 	case node.ResetBMC, node.SendRaw, node.Light, node.ClearLog:
 		return o.manage(e)
+	case node.TryPassword, node.SendPassword:
+		return o.password(e)
 	case node.InsertMedia, node.EjectMedia, node.SwitchIndicator, node.SwitchBootMode, node.SwitchSecureBoot:
 		return o.configure(e)
 	default:

@@ -84,10 +84,11 @@ func (o *observed) awaitedSince() (since time.Time, waits bool) {
 
 // The parts of expected.power.
 const (
-	stateBits   = 0xff   // an index into powerStates
-	cleanBit    = 1 << 8 // the rules would commit nothing for a reading that matches the record (P1)
-	owedBit     = 1 << 9 // a failed request may have left the machine off, although its record says on (P11)
-	expiryShift = 10     // the other bits are the Unix second at which cleanBit ends; 0 = never
+	stateBits   = 0xff    // an index into powerStates
+	cleanBit    = 1 << 8  // the rules would commit nothing for a reading that matches the record (P1)
+	owedBit     = 1 << 9  // a failed request may have left the machine off, although its record says on (P11)
+	heldBit     = 1 << 10 // a change of the password has left refusals (S26); the expiry is then that of their hold
+	expiryShift = 11      // the other bits are the Unix second at which cleanBit ends; 0 = never
 )
 
 var (
@@ -108,6 +109,12 @@ func (e *entry) expectedPower() uint64 {
 		return power & stateBits
 	}
 	return power & (stateBits | cleanBit)
+}
+
+// loginsReserved is node.Node.LoginsReserved for a node without an operation.
+func (e *entry) loginsReserved() bool {
+	power := e.want.power.Load()
+	return power&heldBit != 0 && e.s.cfg.Clock().Unix() < int64(power>>expiryShift)
 }
 
 // synced reports whether the node's power is read from a BMC and compared.
@@ -178,7 +185,9 @@ func (e *entry) expect(n *node.Node, mode uint32, policy *node.Policy) {
 		power |= owedBit
 	}
 
-	if mode == modeSync && !e.net.host.Load().addressChanged() {
+	if n.Refused != nil && n.Refused.ByChange {
+		power |= heldBit | uint64(n.Refused.Until.Unix())<<expiryShift
+	} else if mode == modeSync && !e.net.host.Load().addressChanged() {
 		switch from, needed := rules.NeedsMatch(policy, n, e.s.cfg.Shared(n)); {
 		case !needed:
 			power |= cleanBit

@@ -53,6 +53,10 @@ func (e *entry) poll(extra bool) bool {
 		}
 		return false
 	}
+	if e.loginsReserved() {
+		e.pace.hinted.Store(false)
+		return false
+	}
 	r := &e.reading
 	if !r.busy.CompareAndSwap(false, true) {
 		return false

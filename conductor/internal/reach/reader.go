@@ -34,7 +34,8 @@ type Reader struct {
 // the foreground, because a poll would wait behind the whole power sync.
 func ReadOnce(ctx context.Context, d *bmc.Driver, n *node.Node) health.Contact {
 	hasBMC := d.Poller != nil && !d.Caps.Recorded
-	if !hasBMC || n.Refused != nil || n.BMCBusy() != "" {
+	mayLock := n.Refused != nil || n.ChangesPassword()
+	if !hasBMC || mayLock || n.BMCBusy() != "" {
 		return health.Untried
 	}
 

@@ -101,6 +101,9 @@ func (p *planner) complete() {
 		return
 	}
 
+	if n.PasswordKey() != "" { // its password is newer than any in a file
+		a.Login, a.AddBMC = nil, false
+	}
 	info := map[string]any{}
 	if a.AddBMC {
 		maps.Copy(info, p.givenDriverInfo())

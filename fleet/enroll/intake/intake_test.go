@@ -126,6 +126,13 @@ func TestEnrollingAgain(t *testing.T) {
 	}
 }
 
+func TestAChangedPasswordOutlastsTheSheet(t *testing.T) {
+	a := wire.Arrival{Login: map[string]any{"ipmi_password": "factory"}, Manage: true}
+	n := &node.Node{ProvisionState: node.Enroll, LastError: "the BMC does not answer"}
+	n.DriverInternalInfo = map[string]any{node.PasswordKeyKey: "2027a"}
+	assert.Equal(t, "manage", told(Enroll(a, Records{Node: n})))
+}
+
 func TestANodeInUseGetsTheCorrectedLoginOrAWarning(t *testing.T) {
 	a := wire.Arrival{Login: map[string]any{"ipmi_password": "right"}}
 	n := &node.Node{ProvisionState: node.Enroll, Retired: true, RetiredReason: node.InUsePrefix + "db"}

@@ -85,7 +85,7 @@ func (all *flights) saw(name string, n *client.Node) {
 		stuck = errOvertaken
 	} else {
 		f.throttle()
-		if f.endsAtHold {
+		if f.endsAtHold && n.Reservation == "" { // an operation beside the held one ends by itself
 			stuck = needsPerson(n)
 		}
 	}

@@ -101,11 +101,16 @@ func (m *Runner) Paces() bool { return m.job.isSet() || m.job.dryRun }
 // tooManyFailures is the reason of the nodes that were left when --max-failures was exceeded.
 const tooManyFailures = "not asked: more nodes had failed than --max-failures allows"
 
+// Stop lets no further node get its request. The reason is their outcome.
+func (m *Runner) Stop(reason string) { m.stopped.Store(&reason) }
+
 // stopReason says why no further node may get its request; "" = one may.
 func (m *Runner) stopReason(ctx context.Context, results *outcomes) string {
 	switch j := &m.job; {
 	case ctx.Err() != nil:
 		return neverAsked
+	case m.stopped.Load() != nil:
+		return *m.stopped.Load()
 	case j.limitsFailures() && !j.dryRun && results.failures() > j.maxFailures:
 		return tooManyFailures
 	default:

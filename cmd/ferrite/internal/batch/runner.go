@@ -10,6 +10,7 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"sync/atomic"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -60,6 +61,7 @@ type Runner struct {
 	holdups stateLog // why nodes wait, where that needs an operator
 	job     jobFlags
 	leftOut []nodeResult
+	stopped atomic.Pointer[string] // see Stop
 }
 
 // Observe is the client's callback for each poll of an awaited node.

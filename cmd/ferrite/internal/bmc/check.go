@@ -24,8 +24,8 @@ import (
 
 // New returns the command "ferrite bmc".
 func New(env *cmdutil.Env) *cobra.Command {
-	return cmdutil.Group("bmc", "Try a real server's BMC, without a conductor", "Commands that talk to one BMC themselves. They need no conductor and no settings.",
-		"  ferrite bmc check 10.1.7.1 --bmc-user admin --bmc-password-file pw", newCheck(env))
+	return cmdutil.Group("bmc", "Try a BMC or print its password, without a conductor", "Commands about BMCs that need no conductor and no settings.",
+		"  ferrite bmc check 10.1.7.1 --bmc-user admin --bmc-password-file pw", newCheck(env), newPassword())
 }
 
 // check holds the options of "bmc check".
