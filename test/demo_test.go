@@ -24,7 +24,7 @@ func TestDemoShowsHardwareAndInstallsAnyMachine(t *testing.T) {
 		"--api-listen", "127.0.0.1:0", "--nats-listen", "127.0.0.1:0", "--sim-listen", "0.0.0.0:0", "--sim-control", "127.0.0.1:0")
 	testwait.Within(t, longPatience, "the demo is ready", func() bool { return strings.Contains(p.out.String(), "Ctrl-C ends") })
 	suggested := regexp.MustCompile(`(?m) node (.*) --api (\S+)$`).FindAllStringSubmatch(p.out.String(), -1)
-	wanted := []string{"active: r01n01", "leaf01", "2.9.4", "Power supply 2: input lost", "r01n[19-20]", "manageable: r03n[01-04]"}
+	wanted := []string{"active: r01n01", "leaf01", "2.9.4", "Power supply 2: input lost", "r01n[19-20]", "enrolled: r03n[01-04]"}
 	require.Len(t, suggested, len(wanted))
 	ask := func(line, want string) string {
 		return must(t, want, strings.Fields("node "+strings.ReplaceAll(line, "'", "")+" --api "+suggested[0][2])...)

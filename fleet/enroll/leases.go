@@ -4,6 +4,7 @@
 package enroll
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"maps"
@@ -71,8 +72,19 @@ func (r Record) leasedAddress() (string, error) {
 	return address.String(), err
 }
 
-// readLease gives the body the address of its BMC, unless it has one.
-func (m *Machine) readLease(r Record, reach node.Reach) {
+// takeLeasePort removes bmc_port from a row that will get a leased address, if its driver wants the port in that address.
+func (r *Record) takeLeasePort(defaults map[string]any, reach node.Reach) (port string, otherDefaults map[string]any) {
+	hasAddress := r.Values["bmc"] != nil && !isPlaceholder(words(r.Values["bmc"]))
+	if r.leases == nil || !reach.URL || hasAddress {
+		return "", defaults
+	}
+	port = cmp.Or(words(r.Values["bmc_port"]), words(defaults["bmc_port"]))
+	r.Values = node.Without(r.Values, "bmc_port")
+	return port, node.Without(defaults, "bmc_port")
+}
+
+// readLease gives the body the address of its BMC, unless it has one. port is from takeLeasePort.
+func (m *Machine) readLease(r Record, reach node.Reach, port string) {
 	info, _ := m.Body["driver_info"].(map[string]any)
 	given := strings.TrimSpace(words(info[reach.Address]))
 	if r.leases == nil || reach.Address == "" {
@@ -87,6 +99,9 @@ func (m *Machine) readLease(r Record, reach node.Reach) {
 		m.Body["driver_info"] = node.Without(info, reach.Address)
 		m.Refusal, m.lacksBMC = err, true
 		return
+	}
+	if port != "" {
+		address += ":" + port
 	}
 	m.Body["driver_info"] = node.With(info, reach.Address, address)
 	m.leased = true

@@ -50,6 +50,12 @@ func TestTheHeadingsOfABMCsMACAddress(t *testing.T) {
 	require.ErrorContains(t, err, "--column HEADING=bmc_mac")
 }
 
+func TestALeasedRedfishAddressTakesThePort(t *testing.T) {
+	machines, err := planLeased(t, "name,driver,bmc_port,bmc_mac\na,redfish,8443,3CECEF000001")
+	require.NoError(t, err)
+	assert.Equal(t, "192.0.2.1:8443", machines[0].BMC)
+}
+
 func TestARowWithoutAUsableLeaseFailsAlone(t *testing.T) {
 	for row, want := range map[string]string{
 		"b,,3CECEF000002,":             "192.0.2.2:623",

@@ -104,6 +104,7 @@ func newMachine(r Record, defaults map[string]any, drivers node.Catalog) (*Machi
 		defaults = maps.Clone(defaults)
 		maps.DeleteFunc(defaults, func(key string, _ any) bool { return DependsOnDriver(key) })
 	}
+	leasePort, defaults := r.takeLeasePort(defaults, reach)
 	fields, err := m.read(defaults, reach)
 	if err != nil {
 		return nil, err
@@ -114,7 +115,7 @@ func newMachine(r Record, defaults map[string]any, drivers node.Catalog) (*Machi
 	}
 	fields.overlay(row)
 	m.Body, m.Warnings = fields, append(m.Warnings, fields.warnings(reach)...)
-	m.readLease(r, reach)
+	m.readLease(r, reach, leasePort)
 	if err := cmp.Or(checkCreatable(fields), m.tolerated(fields.checkHints()), m.readDerived(r, defaults)); err != nil {
 		return nil, err
 	}

@@ -25,9 +25,9 @@ const (
 // machines counts all that are simulated.
 func (o demoOptions) machines() int { return o.bmcs + demoSpare + demoDelivered }
 
-// deliver gives the BMCs of the delivered rack their factory passwords, and writes its sheet and the leases of its BMCs.
+// deliver gives the BMCs of the delivered rack their factory passwords, which must be changed, and writes its sheet and the leases of its BMCs.
 func (d *demo) deliver() error {
-	sheet := []byte("Host,BMC MAC,BMC User,BMC Password,MAC Address\n")
+	sheet := []byte("Host,BMC MAC,BMC User,BMC Password,MAC Address,BMC Port\n")
 	var leases []byte
 	rack := (d.o.bmcs-1)/rackSize + 2 // the manual puts the spare machines into the one before it
 	for place := range demoDelivered {
@@ -35,9 +35,12 @@ func (d *demo) deliver() error {
 		mac := net.HardwareAddr{0x52, 0x54, 0, 0xbc, 0, byte(place + 1)}
 		password := fmt.Sprintf("FACTORY%03d", place+1)
 		d.fleet.BMC(i).SetPassword(password)
+		d.fleet.BMC(i).SetForcedChange(true)
 
 		label := strings.ToUpper(strings.ReplaceAll(mac.String(), ":", ""))
-		sheet = fmt.Appendf(sheet, "%s,%s,admin,%s,%s\n", demoName(rack*rackSize+place), label, password, d.fleet.MAC(i))
+		url := d.redfish.URL(i)
+		port := url[strings.LastIndexByte(url, ':')+1:]
+		sheet = fmt.Appendf(sheet, "%s,%s,admin,%s,%s,%s\n", demoName(rack*rackSize+place), label, password, d.fleet.MAC(i), port)
 		leases = fmt.Appendf(leases, "0 %s %s * *\n", mac, d.fleet.Addr(i).Addr())
 	}
 
@@ -53,6 +56,6 @@ func (d *demo) delivered(file string) string { return filepath.Join(d.dir, deliv
 
 // deliveries is the command that enrolls the delivered rack.
 func (d *demo) deliveries() []try {
-	command := d.nodeCommand("enroll --file %s --leases %s --bmc-port %d --wait", d.delivered(deliverySheet), d.delivered(deliveryLeases), d.fleet.Addr(0).Port())
-	return []try{{command, "enroll the delivered rack by its sheet"}}
+	command := d.nodeCommand("enroll --file %s --leases %s --driver redfish --set redfish_verify_ca=false", d.delivered(deliverySheet), d.delivered(deliveryLeases))
+	return []try{{command, "enroll the delivered rack by its sheet; docs/guides/RACK.md then gives it passwords"}}
 }
