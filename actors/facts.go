@@ -36,6 +36,7 @@ func (f viewpoint) facts(n *node.Node, m node.Msg) node.Facts {
 	x.NoGaveUpNote = f.cfg.HasFeature != nil && !f.cfg.HasFeature(clusterversion.GaveUpNotes)
 	x.KeepsAddresses = f.cfg.HasFeature == nil || f.cfg.HasFeature(clusterversion.FormerAddresses)
 	x.NotesParents = f.cfg.HasFeature == nil || f.cfg.HasFeature(clusterversion.OffWithParent)
+	x.NotesPasswords = f.cfg.HasFeature == nil || f.cfg.HasFeature(clusterversion.BMCPasswords)
 	if x.Shared == "" {
 		x.Unsure = f.cfg.Machines.Unsure()
 	}

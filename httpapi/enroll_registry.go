@@ -41,7 +41,7 @@ func (g registry) Rule(q intake.Request) *policy.Rule {
 func (g registry) Resolve(n *node.Node) error { return g.r.references(n) }
 
 func (g registry) Update(n *node.Node, changes []wire.Op) error {
-	_, err := g.r.update(n, changes, false)
+	_, err := g.r.update(n, changes, updateOptions{enrolls: true})
 	return err
 }
 

@@ -151,7 +151,7 @@ func patchNode(r *request) error {
 		if err := r.checkPatchBase(n.Outer); err != nil {
 			return nil, err
 		}
-		return r.update(n, ops, reset)
+		return r.update(n, ops, updateOptions{resetInterfaces: reset})
 	})
 	if err != nil {
 		return err
@@ -161,7 +161,7 @@ func patchNode(r *request) error {
 }
 
 // update applies ops to n and hands the result to its owner.
-func (r *request) update(n *node.Node, ops []wire.Op, reset bool) (*node.Node, error) {
+func (r *request) update(n *node.Node, ops []wire.Op, o updateOptions) (*node.Node, error) {
 	if err := r.caller().AuthorizePatch(n, ops); err != nil {
 		return nil, err
 	}
@@ -173,7 +173,8 @@ func (r *request) update(n *node.Node, ops []wire.Op, reset bool) (*node.Node, e
 	if err != nil {
 		return nil, err
 	}
-	m.ResetInterfaces = reset
+	m.ResetInterfaces = o.resetInterfaces
+	m.Enrolls = o.enrolls
 	if slices.Contains(m.Changed, "maintenance") && !m.Want.Maintenance {
 		m.Only, err = r.selectedReasons(n)
 		if err != nil {
@@ -314,3 +315,6 @@ func (r *request) warnOfSharedBMC(n *node.Node, found map[string]node.Validity) 
 		found["power"] = v
 	}
 }
+
+// updateOptions are the fields of node.UpdateNode that no operation of a patch sets.
+type updateOptions struct{ resetInterfaces, enrolls bool }

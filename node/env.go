@@ -99,6 +99,7 @@ type Facts struct {
 	NoGaveUpNote      bool            // SyncSample: the cluster's version does not allow NoteGaveUp yet
 	KeepsAddresses    bool            // the cluster's version allows FormerNetworkKey
 	NotesParents      bool            // the cluster's version allows OffWithParent
+	NotesPasswords    bool            // the cluster's version allows NewerPasswordKey
 	ChangesPasswords  bool            // SetBMCPassword: the driver can
 	AtSameHost        *Node           // SetBMCPassword: another node whose BMC is at the same host; nil = there is none
 	VerifySteps       []StepSpec      // run at the end of manage from enroll

@@ -90,7 +90,8 @@ type (
 		Veto            string // why the owner refuses it although the rules allow it, "" = it does not
 		VetoKind        Kind   // of Veto, "" = Invalid
 
-		Only *Reasons `json:",omitzero"` // what ends if it unsets maintenance; nil = the whole maintenance
+		Only    *Reasons `json:",omitzero"` // what ends if it unsets maintenance; nil = the whole maintenance
+		Enrolls bool     `json:",omitzero"` // a repeated enrollment sends it; see NewerPasswordKey
 	}
 	// DeleteNode removes a node and its dependent records. Reply: nil.
 	DeleteNode struct{}

@@ -17,6 +17,10 @@ type Refusal struct {
 	ByChange bool `json:",omitzero"` // a change of the password has counted it, and no driver (S26); from cluster version 7 on
 }
 
+// NewerPasswordKey is true in driver_internal_info once something other than enrollment has changed the BMC password of an unverified
+// node. A repeated enrollment then leaves its login alone. It is stored from cluster version 7 on.
+const NewerPasswordKey = "bmc_password_newer_than_file"
+
 // Asked reports whether a user's request opened the operation, rather than the conductor.
 func (i *Intent) Asked() bool { return i != nil && !i.Sync && i.Request != "" }
 

@@ -134,3 +134,26 @@ func TestEnrollKeepsWaitingThroughAnElection(t *testing.T) {
 	assert.Equal(t, "0\nmanageable: n1\n", transcript("node enroll n1 --driver fake-hardware --wait --api "+proxy.URL))
 	assert.True(t, refused.Load())
 }
+
+func TestEnrollAgainKeepsAPasswordThatWasChangedSince(t *testing.T) {
+	bmcs := simtest.Fleet(t, func(c *sim.Config) { c.BMCs = 1 })
+	api, _ := conductorWithNodes(t, 0)
+	enrollWith := func(password string) string {
+		bmc := bmcs.Addr(0)
+		return transcript(fmt.Sprintf("node enroll n1 --wait --bmc %s --bmc-port %d --bmc-user admin --set bmc_password=%s", bmc.Addr(), bmc.Port(), password))
+	}
+	require.Regexp(t, "^1\n", enrollWith("typo"))
+	require.Regexp(t, "^1\n", enrollWith("factory"))
+	n, err := api.GetNode(t.Context(), "n1")
+	require.NoError(t, err)
+	assert.NotContains(t, n.DriverInternalInfo, "bmc_password_newer_than_file", "a file may correct itself again")
+
+	require.Equal(t, "0\nchanged: n1\n", transcript("node set n1 bmc_password=newer"))
+	n, err = api.GetNode(t.Context(), "n1")
+	require.NoError(t, err)
+	assert.Empty(t, n.LastError)
+
+	require.Regexp(t, "^1\n", enrollWith("factory"), "the BMC does not have the newer one yet")
+	bmcs.BMC(0).SetPassword("newer")
+	assert.Equal(t, "0\nmanageable: n1\n", enrollWith("factory"))
+}

@@ -150,6 +150,7 @@ func (s *step) sideEffects(m node.UpdateNode) {
 	}
 	s.moved()
 	s.readdress()
+	s.correctUnverified(m)
 	if slices.Contains(m.Changed, "maintenance") && n.Maintenance {
 		s.expectRepair()
 		s.holdBesideOwn()
@@ -171,6 +172,20 @@ func (s *step) sideEffects(m node.UpdateNode) {
 	}
 	if d, _ := n.InstanceInfo["display_name"].(string); slices.Contains(m.Changed, "instance_info") && n.InstanceName == "" {
 		n.InstanceName = d
+	}
+}
+
+// correctUnverified follows a new login of a node in state enroll. The error was a verdict on the former one.
+func (s *step) correctUnverified(m node.UpdateNode) {
+	n, drivers := s.n, s.env.Facts.Drivers
+	if n.ProvisionState != node.Enroll || sameLogin(drivers, s.old, n) {
+		return
+	}
+
+	n.LastError = ""
+	isNewer := !m.Enrolls && s.storedPassword(s.old) != s.storedPassword(n)
+	if isNewer && s.env.Facts.NotesPasswords {
+		n.DriverInternalInfo = node.With(n.DriverInternalInfo, node.NewerPasswordKey, true)
 	}
 }
 

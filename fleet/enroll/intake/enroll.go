@@ -8,6 +8,7 @@ import (
 	"encoding/json"
 	"maps"
 	"slices"
+	"strings"
 
 	"ferrite/internal/cell"
 	"ferrite/inventory/wire"
@@ -113,6 +114,11 @@ func (p *planner) complete() {
 		maps.Copy(info, a.Login)
 	} else if staysUntried && len(a.Login) > 0 {
 		p.warn(`The node keeps its earlier BMC login, which has not been tried. If that is wrong, change it with "ferrite node set".`)
+	}
+	if n.DriverInternalInfo[node.NewerPasswordKey] == true {
+		maps.DeleteFunc(info, func(key string, _ any) bool {
+			return strings.HasSuffix(key, "_password") || strings.HasSuffix(key, "_username")
+		})
 	}
 	if p.expectsSerial() && node.Text(n.DriverInfo[node.ExpectedSerialKey]) != a.Serial {
 		info[node.ExpectedSerialKey] = a.Serial

@@ -140,5 +140,5 @@ func enrollHint(failed []string, machines map[string]*enroll.Machine) string {
 	if created == 0 {
 		return ""
 	}
-	return fmt.Sprintf(`the node exists for %d of them: correct the cause and repeat this command, which with --wait also replaces a refused login ("ferrite node set" changes an address)`, created)
+	return fmt.Sprintf(`the node exists for %d of them: correct the cause and repeat this command, which with --wait also replaces a refused login ("ferrite node set" changes an address, or a password that has been changed since)`, created)
 }
