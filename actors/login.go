@@ -7,7 +7,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"sync"
 	"time"
 
 	"github.com/asynkron/protoactor-go/actor"
@@ -33,14 +32,13 @@ var errProofTime = fmt.Errorf("no success within %s", proofTime)
 // errTrialsSpent stands for a trial that was left out, because one more refusal could lock the account.
 var errTrialsSpent = errors.New("two new logins were refused within an hour, and a third could lock the account")
 
-// refusedTrials holds the lockout.Budget of each *seat whose trials were refused within lockout.Window. The record counts only the
-// refusals of its own login, and a driver forgets a login that no node uses.
-var refusedTrials sync.Map
-
-// tryLogin runs a trial within the node's budget of refusals. A node has one trial at a time.
+// tryLogin runs a trial within the node's budget of refusals. The record counts only the refusals of its own login, and a driver
+// forgets a login that no node uses. A node has one trial at a time.
 func (s *seat) tryLogin(trial func() error) error {
-	stored, _ := refusedTrials.Load(s)
-	budget, _ := stored.(lockout.Budget)
+	var budget lockout.Budget
+	if refused := s.refusedTrials.Load(); refused != nil {
+		budget = *refused
+	}
 	if budget.Spent(time.Now().UnixNano()) {
 		return fmt.Errorf("%w before %s", errTrialsSpent, time.Unix(0, budget[0]).UTC().Format(time.RFC3339))
 	}
@@ -48,11 +46,10 @@ func (s *seat) tryLogin(trial func() error) error {
 	err := trial()
 	switch {
 	case err == nil:
-		refusedTrials.Delete(s)
+		s.refusedTrials.Store(nil)
 	case bmc.Denied(err) && !untried(err):
 		budget.Spend(time.Now().UnixNano(), 1)
-		refusedTrials.Store(s, budget)
-		time.AfterFunc(lockout.Window, func() { refusedTrials.CompareAndDelete(s, budget) })
+		s.refusedTrials.Store(&budget)
 	}
 	return err
 }
