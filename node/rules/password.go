@@ -184,11 +184,30 @@ func (s *step) storePassword(m node.SetBMCPassword) {
 		return
 	}
 
-	n.DriverInfo = node.With(n.DriverInfo, s.passwordField(n), m.Password)
+	for _, field := range s.fieldsOfAccount() {
+		n.DriverInfo = node.With(n.DriverInfo, field, m.Password)
+	}
 	n.DriverInternalInfo = node.With(n.DriverInternalInfo, node.PasswordKeyKey, m.Key)
 	n.DriverInternalInfo[node.PasswordSetAtKey] = s.env.Now.UTC().Format(time.RFC3339)
 	s.forgetRefusals()
 	s.remark(fmt.Sprintf("The BMC has accepted its password from key %s. The node's name was %q.", m.Key, n.Name))
+}
+
+// fieldsOfAccount returns the keys of driver_info with the account's password. A Redfish node may repeat its login for a console over
+// IPMI, whose tries with the old password would lock the account.
+func (s *step) fieldsOfAccount() []string {
+	info, own := s.n.DriverInfo, s.env.Facts.Drivers.Of(s.n, "power").Reach
+	fields := []string{own.Key("password")}
+	for _, other := range s.env.Facts.Drivers {
+		repeats := func(part string) bool {
+			value := info[other.Reach.Key(part)]
+			return value != nil && fmt.Sprint(value) == fmt.Sprint(info[own.Key(part)])
+		}
+		if repeats("username") && repeats("password") {
+			fields = append(fields, other.Reach.Key("password"))
+		}
+	}
+	return fields
 }
 
 // forgetPasswordKey follows a PATCH.
