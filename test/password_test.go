@@ -113,7 +113,9 @@ func TestPasswordFailpoints(t *testing.T) {
 	s.showFiles(shown)
 	for where, text := range shown {
 		for _, secret := range secrets {
-			assert.False(t, strings.Contains(text, secret), "%s has a password", where)
+			if strings.Contains(text, secret) {
+				t.Errorf("%s has a password", where)
+			}
 		}
 	}
 }

@@ -98,8 +98,10 @@ func (s *State) afterLogin(now time.Time, a Answer) Verdict {
 		if !s.Sent { // nothing is at stake
 			return Unreachable
 		}
+		return s.repeat(now, Unreachable)
+	default:
+		return s.repeat(now, Unreachable)
 	}
-	return s.repeat(now, Unreachable)
 }
 
 func (s *State) accepted(now time.Time) Verdict {
