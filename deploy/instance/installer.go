@@ -109,7 +109,7 @@ func (q Request) planInstaller(m Machine) (p Plan, err error) {
 	i, network := q.Installer, m.network()
 	if i.hasInstalled(m.Node) {
 		p.Unchanged = true
-		if q.mayDiffer(m.Node) {
+		if q.mayDiffer(m) {
 			p.warn("an active node keeps the answers that it was installed with")
 		}
 		p.connect("", network)

@@ -91,7 +91,7 @@ func (q Request) Plan(image Image, m Machine) (p Plan, err error) {
 		return p, fmt.Errorf(`its deploy interface is %q, which writes nothing: run "ferrite node set %s deploy_interface=direct"`, m.Interfaces["deploy"], name)
 	case !q.Rebuild && m.ProvisionState == node.Active && image.isIn(m.InstanceInfo):
 		p.Unchanged = true
-		if q.mayDiffer(m.Node) {
+		if q.mayDiffer(m) {
 			p.Warnings = append(p.Warnings, "an active node keeps the keys, address and disk that it was deployed with")
 		}
 		p.connect(image.User, m.network())

@@ -152,10 +152,10 @@ func differences(a, b url.Values) []string {
 }
 
 // mayDiffer reports whether a request has parts that checkRepeat could not compare.
-func (q Request) mayDiffer(n *node.Node) bool {
-	first := storedDigests(n)
+func (q Request) mayDiffer(m Machine) bool {
+	first := storedDigests(m.Node)
 	if len(first) == 0 {
-		return q.MakesDrive() || q.Configdrive != nil || q.RootDisk != "" || q.Installer != nil
+		return q.MakesDrive() || q.Configdrive != nil || !m.hasSystemOn(q.RootDisk) || q.Installer != nil
 	}
 	return q.hasPackedDrive() || first.Get("configdrive") == packed
 }

@@ -6,6 +6,7 @@ package instance
 import (
 	"errors"
 	"fmt"
+	"reflect"
 
 	"ferrite/internal/diskimage"
 	"ferrite/internal/rootdevice"
@@ -46,9 +47,9 @@ func (p *Plan) pickDisk(q Request, m Machine) (hints map[string]any, _ error) {
 		return nil, errors.New("its disks are not known: inspect it before you choose a root disk")
 	case err != nil:
 		return nil, fmt.Errorf("root disk: %w", err)
-	case q.Rebuild && q.strays(disk, m):
-		return nil, fmt.Errorf("root disk: %.80q now means %s, which is not the disk that was chosen before: "+
-			"name the disk by its serial number", choice, rootdevice.Label(disk))
+	case q.Rebuild && !rootdevice.IsIdentity(disk, choice) && m.movesSystemTo(disk):
+		return nil, fmt.Errorf("root disk: %.80q now means %s, which is not the disk of the last image: "+
+			"name the disk by its serial number or WWN", choice, rootdevice.Label(disk))
 	}
 
 	p.RootDisk = rootdevice.Label(disk)
@@ -78,16 +79,17 @@ func (p *Plan) pickUnlisted(choice string, m Machine, noMatch error) (hints map[
 	return map[string]any{"serial": choice}, nil
 }
 
-// strays reports whether a size, name or model has passed to another disk than the instance's hints mean. That may be
-// a data disk, so only a choice that is known to be new may move the system (D3).
-func (q Request) strays(disk map[string]any, m Machine) bool {
-	stored := storedDigests(m.Node)
-	isNew := len(stored) > 0 && stored.Get("root_disk") != digestOf(q.RootDisk)
-	if isNew || rootdevice.IsIdentity(disk, q.RootDisk) || !rootdevice.HasHints(nil, m.InstanceInfo) {
-		return false
+// movesSystemTo reports whether the last image went to another disk: by the record, or else by the hints (D3).
+func (m Machine) movesSystemTo(disk map[string]any) bool {
+	for _, known := range m.KnownDisks().Unpack().Disks {
+		if known.Content == node.DiskImage {
+			return !reflect.DeepEqual(disk, known.AsFirstListed()) // a replacement may share its name with a data disk
+		}
 	}
-	chosen, _ := rootdevice.Choose(m.Disks, m.Properties, m.InstanceInfo) // nil = it is gone
-	return !rootdevice.Same(disk, chosen)
+
+	info := m.BoundInstanceInfo()
+	chosen, _ := rootdevice.Choose(m.Disks, m.Properties, info) // nil = it is gone
+	return rootdevice.HasHints(m.Properties, info) && !rootdevice.Same(disk, chosen)
 }
 
 // hasSystemOn reports whether a choice means the disk of the last image. No choice fits any disk.

@@ -28,13 +28,34 @@ func TestARebuildWritesTheNamedDiskOrRefuses(t *testing.T) { // D3
 	failed := func(m *Machine) { m.ProvisionState = node.DeployFailed }
 	fromIronic := func(m *Machine) { m.DriverInternalInfo = nil }
 	hinted := func(m *Machine) { m.InstanceInfo["root_device"] = map[string]any{"serial": "NEW"} }
+	repaired := func(m *Machine) { m.DriverInternalInfo = after(Request{RootDisk: "BOOT"}).DriverInternalInfo }
+	byProperties := func(m *Machine) {
+		m.Properties = map[string]any{"root_device": m.InstanceInfo["root_device"]}
+		m.InstanceInfo["root_device"] = nil
+	}
+	recorded := func(marks node.DiskMarks) func(*Machine) { // and the hints point at the data disk
+		return func(m *Machine) {
+			list := node.DisksOf(m.Disks).Unpack()
+			list.Disks[0].Content, list.Disks[0].Marks = node.DiskImage, marks
+			m.Machine = &node.KnownMachine{Disks: list.Pack()}
+			m.Disks = m.KnownDisks().Devices()
+			m.InstanceInfo["root_device"] = map[string]any{"serial": "DATA"}
+		}
+	}
 
 	for _, c := range []struct {
 		change                  func(*Machine)
 		choice, serial, refusal string
 	}{
 		{asItIs, "DATA", "DATA", ""},
-		{asItIs, "sdb", "DATA", ""},
+		{asItIs, "sdb", "", "now means /dev/sdb"},
+		{repaired, "smallest", "", "now means /dev/sdb"},
+		{byProperties, "smallest", "", "now means /dev/sdb"},
+		{byProperties, "largest", "BOOT", ""},
+		{recorded(0), "smallest", "", "now means /dev/sdb"},
+		{recorded(0), "largest", "BOOT", ""},
+		{recorded(node.DiskMissing), "largest", "", "now means /dev/sdb"},
+		{recorded(node.DiskMissing), "DATA", "DATA", ""},
 		{asItIs, "smallest", "", "now means /dev/sdb"},
 		{fromIronic, "sdb", "", "now means /dev/sdb"},
 		{fromIronic, "sda", "BOOT", ""},
@@ -70,6 +91,10 @@ func TestARepeatMayNameItsDiskInAnotherWay(t *testing.T) {
 	requireUnchanged(t, Request{}, m)
 	_, err = Request{RootDisk: "DATA"}.Plan(tiny, m)
 	require.ErrorContains(t, err, "differs in root_disk;")
+
+	m.DriverInternalInfo = nil // as after Ironic's verb
+	assert.Empty(t, requireUnchanged(t, Request{RootDisk: "BOOT"}, m))
+	assert.NotEmpty(t, requireUnchanged(t, Request{RootDisk: "DATA"}, m))
 
 	requireUnchanged(t, Request{RootDisk: "DATA"}, after(Request{RootDisk: "BOOT"}, Request{Rebuild: true, RootDisk: "DATA"}))
 }

@@ -71,3 +71,40 @@ func TestChangesAreAnnouncedBeforeTheirFlow(t *testing.T) {
 	}
 	require.Equal(t, []string{"update.start active", "update.end active", "provision_set.start deploying"}, told)
 }
+
+func TestARebuildThatWroteNothingTakesItsRootDiskBack(t *testing.T) { // D3
+	boot, chosen := map[string]any{"serial": "BOOT"}, map[string]any{"name": "/dev/sdb"}
+	for name, c := range map[string]struct {
+		recorded, written bool
+		former, want      any
+	}{
+		"recorded":   {recorded: true},
+		"hinted":     {former: boot, want: boot},
+		"written":    {recorded: true, written: true, former: boot, want: chosen},
+		"no history": {want: chosen},
+	} {
+		r := installed(t, node.Active)
+		record := func(n *node.Node, disk map[string]any) {
+			deployed := node.WrittenDisk{Identity: disk, Hints: disk}.AddTo(nil, n)
+			n.DriverInternalInfo = node.With(n.DriverInternalInfo, node.DeployedKey, deployed)
+		}
+		if c.former != nil {
+			r.n.InstanceInfo["root_device"] = c.former
+		}
+		if c.recorded {
+			record(r.n, boot)
+		}
+
+		d, err := Step(r.env, r.n, withRootDisk(r.n, "rebuild"))
+		require.NoError(t, err)
+		require.Equal(t, chosen, d.Node.InstanceInfo["root_device"], name)
+		if c.written {
+			record(d.Node, chosen)
+		}
+
+		s := &step{env: r.env, old: d.Node, n: d.Node.Clone()}
+		require.NoError(t, s.event("fail", false, ""))
+		require.Equal(t, c.want, s.n.InstanceInfo["root_device"], name)
+		require.NotContains(t, fmt.Sprint(s.n.DriverInternalInfo), formerHintsKey, name)
+	}
+}

@@ -245,6 +245,7 @@ func (s *step) event(ev string, work bool, target node.State) error {
 	s.n.ProvisionUpdatedAt = s.env.Now
 	s.inspectionTimes(from, to)
 	s.restoreDeploy()
+	restoreHints(s.n)
 	s.notice(node.Notice{Action: "provision_set", Status: provisionStatus(from, to, ev), Event: ev, PrevState: from, PrevTarget: prevTarget, Node: s.snap()})
 	return nil
 }
