@@ -159,6 +159,19 @@ func tainted(t *testing.T, d *demo) {
 	f.destroy()
 }
 
+// renamed lacks a moved block, so its instance would be destroyed for a successor with a typo.
+func renamed(t *testing.T, d *demo) {
+	f := newFolder(t, d.urls[0], web)
+	f.apply()
+
+	for _, name := range []string{`name = "web"`, `name = "other"`} {
+		f.write(strings.Replace(with(name, `image = "tinny"`), `"web" {`, `"web2" {`, 1))
+		assert.Contains(t, f.run(1, "plan"), "Error: unknown_image")
+	}
+	f.write(web)
+	f.destroy()
+}
+
 func refusedRelease(t *testing.T, d *demo) {
 	f := newFolder(t, d.urls[0], web)
 	f.apply()
@@ -198,6 +211,9 @@ func importFromIronic(t *testing.T, d *demo) {
 	assert.Equal(t, map[string]string{"ferrite_instance.web": "deployment_differs"}, f.failures("apply"))
 
 	f.write(block + web)
+	f.apply()
+	f.plansNothing()
+	f.write(with(fmt.Sprintf(`root_disk = "SIM%06d"`, bmcOf(t, "r01n02"))))
 	f.apply()
 	f.plansNothing()
 	assert.Equal(t, before, d.machine(t, "r01n02", ""))

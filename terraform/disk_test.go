@@ -142,3 +142,62 @@ func redirectedDisk(t *testing.T, d *demo) {
 	assert.Equal(t, before.Drives[1], after.Drives[1])
 	f.destroy()
 }
+
+// repairedDisk has its boot disk replaced by a larger one behind OpenTofu's back.
+func repairedDisk(t *testing.T, d *demo) {
+	const name = "r01n07"
+	f, file := withDataDisk(t, d, d.urls[0], name, "rebuild = true", `root_disk = "smallest"`)
+	d.fit(t, name, "NEW", 200, 100)
+	d.ferrite(t, "node", "rebuild", name, "--yes")
+	d.await(t, name+` state="deploy failed"`, 1)
+	d.ferrite(t, "node", "rebuild", name, "--root-disk", "NEW", "--yes", "--wait")
+
+	f.write(file(`hostname = "two"`))
+	assert.Regexp(t, "will overwrite .*serial NEW", f.run(0, "apply", "-auto-approve"))
+	assert.Empty(t, d.machine(t, name, "").Drives[1].Changes)
+	f.destroy()
+}
+
+// abortedRebuild names the data disk by mistake, and is stopped before it writes.
+func abortedRebuild(t *testing.T, d *demo) {
+	const name = "r01n09"
+	f, _ := withDataDisk(t, d, d.urls[0], name, "rebuild = true")
+	before := d.machine(t, name, "")
+	ports, err := d.api.Ports(t.Context(), name)
+	require.NoError(t, err)
+
+	d.machine(t, name, `{"mac": "52:54:00:aa:bb:09"}`) // so no agent is recognized
+	d.ferrite(t, "node", "rebuild", name, "--root-disk", "DATA-"+name, "--yes")
+	d.await(t, name+` state="wait call-back"`, 1)
+	d.ferrite(t, "node", "provision", "abort", name, "--yes")
+	d.machine(t, name, fmt.Sprintf(`{"mac": %q}`, ports[0].Address))
+	d.await(t, name+` state="deploy failed"`, 1)
+
+	assert.Regexp(t, "will overwrite .*serial BOOT", f.run(0, "apply", "-auto-approve"))
+	assert.Equal(t, before.Drives[1], d.machine(t, name, "").Drives[1])
+	f.destroy()
+}
+
+// twinDisks has two volumes with their controller's serial number. The hints pass to the second after a plan was saved.
+func twinDisks(t *testing.T, d *demo) {
+	const name = "r01n08"
+	d.machine(t, name, `{"drives": [
+		{"name": "/dev/sda", "size": 10737418240, "serial": "RAID1", "wwn": "0x600a"},
+		{"name": "/dev/sdb", "size": 10737418240, "serial": "RAID1", "wwn": "0x600b"}]}`)
+	for _, verb := range []string{"manage", "inspect", "provide"} {
+		d.ferrite(t, "node", "provision", verb, name, "--wait", "--yes")
+	}
+	arguments := []string{`selector = "` + name + `"`, "rebuild = true", `root_disk = "0x600a"`}
+	f := newFolder(t, d.urls[0], with(arguments...))
+	f.apply()
+	before := d.machine(t, name, "")
+
+	f.write(with(append(arguments, `hostname = "two"`)...))
+	f.run(0, "plan", "-out=plan")
+	d.ferrite(t, "node", "set", name, `instance_info.root_device={"wwn": "0x600b"}`, "--yes")
+	f.run(0, "apply", "plan")
+	after := d.machine(t, name, "")
+	assert.Equal(t, before.images()+1, after.images())
+	assert.Equal(t, before.Drives[1], after.Drives[1])
+	f.destroy()
+}

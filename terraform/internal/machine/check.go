@@ -76,9 +76,6 @@ func (a *API) Check(ctx context.Context, next Successor, old *Instance) error {
 		return errcode.Mark(errcode.NoFreeMachine, fmt.Errorf("no machine of %q can take the place of %s: "+
 			"free one, or widen the selector", next.Selector, old.NodeName()))
 	}
-	if !replaces && client.CodeOf(refusal) == errcode.UnknownImage { // the apply may supply it, and nothing is at stake
-		return InconclusiveError{refusal}
-	}
 	return verdict(refusal)
 }
 

@@ -20,24 +20,30 @@ const UnnamedDisk = "the root disk"
 // A disk is described as in the conductor's answers and in the states of all releases: by rootdevice.Label.
 var serialInLabel = regexp.MustCompile(`^[^;]*[ (]serial ([^;]+)\)$`)
 
-// isSameDisk compares two descriptions. A serial number decides, because names change between boots.
-func isSameDisk(a, b string) bool {
-	ofA, ofB := serialInLabel.FindStringSubmatch(a), serialInLabel.FindStringSubmatch(b)
-	if ofA == nil || ofB == nil {
-		return a != "" && a == b
-	}
-	return strings.EqualFold(ofA[1], ofB[1])
+// written returns what tells the disk of the node's image from its others; nil = none is recorded.
+func (i *Instance) written() map[string]any {
+	record := node.Node{DriverInternalInfo: i.Node.DriverInternalInfo}
+	disk, _ := record.WrittenDisk()
+	return disk.Identity
+}
+
+// hasImageOn goes by the serial number, because names change between boots. The record has none that disks share.
+func (i *Instance) hasImageOn(disk string) bool {
+	serial := serialInLabel.FindStringSubmatch(disk)
+	return serial != nil && strings.EqualFold(serial[1], node.Text(i.written()["serial"]))
+}
+
+func (i *Instance) isSameDisk(a, b string) bool {
+	bothHaveImage := i.hasImageOn(a) && i.hasImageOn(b)
+	return a == b || bothHaveImage
 }
 
 // WrittenDisk describes the disk of the node's image. It returns the presumed one unless the node's record contradicts that.
 func (i *Instance) WrittenDisk(presumed string) string {
-	record := node.Node{DriverInternalInfo: i.Node.DriverInternalInfo}
-	written, _ := record.WrittenDisk()
-	label := rootdevice.Label(written.Identity)
-	if written.Identity["serial"] == nil || isSameDisk(label, presumed) {
+	if i.written()["serial"] == nil || i.hasImageOn(presumed) {
 		return presumed
 	}
-	return label
+	return rootdevice.Label(i.written())
 }
 
 // usualDisk describes the disks that a rebuild without a RootDisk would or may change.

@@ -21,6 +21,7 @@ type Reinstallation struct {
 
 	Drops       bool // it lacks an argument that the instance has
 	KeepsImage  bool // the file's image is unchanged, though its name may stand for other content by now
+	OnlyDisk    bool // no argument but RootDisk has changed
 	AllowUnread bool // only the machine may be able to reach the image
 	Begun       bool // the plan has seen a rebuild under way
 
@@ -77,7 +78,7 @@ func (a *API) beginRebuild(ctx context.Context, i *Instance, r Reinstallation) e
 	if err != nil {
 		return err
 	}
-	if r.PlannedDisk != "" && !isSameDisk(disk, r.PlannedDisk) {
+	if r.PlannedDisk != "" && !i.isSameDisk(disk, r.PlannedDisk) {
 		return errcode.Mark(errcode.DeploymentDiffers, fmt.Errorf("node %s was left alone, because the rebuild would "+
 			"overwrite %s instead of %s: plan again", i.NodeName(), disk, r.PlannedDisk))
 	}
@@ -87,32 +88,44 @@ func (a *API) beginRebuild(ctx context.Context, i *Instance, r Reinstallation) e
 // HasArguments reports whether the conductor confirms all arguments. It warns of those that it cannot compare, but only
 // if they are given.
 func (a *API) HasArguments(ctx context.Context, i *Instance, r Reinstallation) bool {
-	if r.Drops || !i.HasImage(r.Image) {
+	hasImage := r.KeepsImage || i.HasImage(r.Image) // after an import, it may go by another name
+	if r.Drops || !hasImage {
 		return false
 	}
 	if r.KeepsImage {
 		r.Deployment, _ = i.withOwnImage(r.Deployment)
 	}
-	answer, err := a.dryRun(ctx, i, r.Deployment)
-	return err == nil && answer.Unchanged && len(answer.Warnings) == 0
+
+	confirms := func(d client.Deployment) bool {
+		answer, err := a.dryRun(ctx, i, d)
+		return err == nil && answer.Unchanged && len(answer.Warnings) == 0
+	}
+	disk := client.Deployment{Image: r.Image, Checksum: r.Checksum, Format: r.Format, RootDisk: r.RootDisk}
+	confirmsDisk := r.OnlyDisk && confirms(disk) // it cannot compare the rest after a deployment by Ironic's verb
+	return confirmsDisk || confirms(r.Deployment)
 }
 
-// rehearseRebuild returns the disk of the rebuild. If that is the former one anyway, it takes RootDisk out of r:
-// "smallest" may mean a data disk by now, and a cluster of 0.8.0 would refuse the request.
+// rehearseRebuild returns the disk of the rebuild. It takes a refused RootDisk out of r if the system then stays on the
+// former disk: "smallest" may mean a data disk by now, and a cluster of 0.8.0 refuses any.
 func (a *API) rehearseRebuild(ctx context.Context, i *Instance, r *Reinstallation) (disk string, _ error) {
 	disk = a.usualDisk(ctx, i, *r)
-	if isSameDisk(disk, r.FormerDisk) {
-		disk = r.FormerDisk
-		r.RootDisk = ""
-	}
-
 	trial := *r
 	trial.DryRun = true
-	if err := a.sendRebuild(ctx, a.Client, i, trial); err != nil {
+	err := a.sendRebuild(ctx, a.Client, i, trial)
+	stays := r.FormerDisk != "" && i.isSameDisk(disk, r.FormerDisk)
+	if isRefusal(err) && r.RootDisk != "" && stays {
+		r.RootDisk, trial.RootDisk = "", ""
+		err = a.sendRebuild(ctx, a.Client, i, trial)
+	}
+	if err != nil {
 		return "", err
 	}
+
 	if r.RootDisk != "" {
 		disk = i.Answer.RootDisk
+	}
+	if i.isSameDisk(disk, r.FormerDisk) {
+		disk = r.FormerDisk
 	}
 	if i.Answer.ImageUnread && !r.AllowUnread {
 		return disk, errUnread

@@ -113,6 +113,7 @@ func (k instances) isRespelled(ctx context.Context, old, next *instanceModel, i 
 	}
 
 	r := reinstallation(old, next, next.deployment())
+	r.OnlyDisk = slices.Equal(changes, []string{"root_disk"})
 	r.KeepsImage = next.Image.Equal(old.Image) && next.Checksum.Equal(old.Checksum)
 	return k.site.api.HasArguments(ctx, i, r)
 }

@@ -81,7 +81,7 @@ func (m *instanceModel) show(i *machine.Instance) {
 	m.Node = types.StringValue(i.NodeName())
 	m.State = types.StringValue(string(i.Node.ProvisionState))
 	m.Power = types.StringValue(string(i.Node.PowerState))
-	m.OverwrittenDisk = types.StringValue(cmp.Or(m.OverwrittenDisk.ValueString(), i.Answer.RootDisk, machine.UnnamedDisk))
+	m.OverwrittenDisk = types.StringValue(i.WrittenDisk(cmp.Or(m.OverwrittenDisk.ValueString(), i.Answer.RootDisk, machine.UnnamedDisk)))
 	m.ImageURL = types.StringValue(redact.URLSecrets(node.Text(i.Node.InstanceInfo["image_source"])))
 	m.Deployed = types.BoolValue(i.Deployed)
 	m.Drifted = types.BoolValue(false)
@@ -103,7 +103,7 @@ func (m *instanceModel) showRebuilt(i *machine.Instance) {
 		m.Addresses = now.Addresses
 	}
 	if m.OverwrittenDisk.IsUnknown() {
-		m.OverwrittenDisk = types.StringValue(i.WrittenDisk(now.OverwrittenDisk.ValueString()))
+		m.OverwrittenDisk = now.OverwrittenDisk
 	}
 }
 

@@ -6,6 +6,7 @@ package provider
 import (
 	"cmp"
 	"context"
+	"errors"
 	"fmt"
 
 	"github.com/hashicorp/terraform-plugin-framework/diag"
@@ -13,6 +14,8 @@ import (
 	"github.com/hashicorp/terraform-plugin-framework/resource"
 	"github.com/hashicorp/terraform-plugin-framework/types"
 
+	"ferrite/client"
+	"ferrite/internal/errcode"
 	"ferrite/node"
 	"ferrite/terraform/internal/machine"
 )
@@ -60,6 +63,10 @@ func (k instances) ModifyPlan(ctx context.Context, q resource.ModifyPlanRequest,
 	writeNote(ctx, r.Private, successorNote, nil) // a failed destruction leaves it in the state
 	if next == nil {
 		warnOfErasure(old, &r.Diagnostics)
+		k.site.destroys.Store(true)
+		if refusal := k.site.excused.Load(); refusal != nil {
+			failed(&r.Diagnostics, fmt.Errorf("its successor may fail: %w\n\n%s", *refusal, waysAround))
+		}
 		return
 	}
 
@@ -98,10 +105,17 @@ func (k instances) planCreation(ctx context.Context, next *instanceModel, r *res
 
 	err = k.checkCreation(ctx, next, old, r)
 	tainted := inState && predecessor == ""
-	checkedAgain := next.WriteOnly.IsNull() // by Delete, which gets no write-only data
+	checkedAgain := next.WriteOnly.IsNull()   // by Delete, which gets no write-only data
+	mayBeDestroyed := tainted && checkedAgain // an error would stop a destroy too
+	mayBeSupplied := old.Node.UUID == "" && client.CodeOf(err) == errcode.UnknownImage
+	_, inconclusive := errors.AsType[machine.InconclusiveError](err)
+	wouldFail := err != nil && !inconclusive && !next.AllowUnchecked.ValueBool()
 
-	if err != nil && tainted && checkedAgain { // an error would stop a destroy too
-		err = machine.InconclusiveError{Cause: err}
+	if wouldFail && (mayBeDestroyed || mayBeSupplied) {
+		k.site.excused.Store(new(err))
+		if !k.site.destroys.Load() {
+			err = machine.InconclusiveError{Cause: err}
+		}
 	}
 	reportCheck(err, next, &r.Diagnostics)
 }
@@ -131,7 +145,6 @@ func (k instances) planReinstallation(ctx context.Context, act action, old, next
 	switch {
 	case isActive && k.isRespelled(ctx, old, next, i):
 		next.Drifted = types.BoolValue(false)
-		next.OverwrittenDisk = types.StringValue(i.WrittenDisk(old.OverwrittenDisk.ValueString()))
 	case act == rebuilds:
 		k.planRebuild(ctx, old, next, i, &r.Diagnostics)
 	default:
@@ -193,11 +206,11 @@ func (k instances) needsRootDisk(ctx context.Context, m *instanceModel, i *machi
 
 // warnOfDrift plans nothing, because a provider cannot see whether ignore_changes is meant to keep the machine.
 func warnOfDrift(m *instanceModel, diags *diag.Diagnostics) {
-	const advice = "The plan leaves it alone. To reinstall it in place, set rebuild = true"
+	const advice = "The plan leaves it alone. To reinstall it in place, "
 	if m.Drifted.ValueBool() {
-		diags.AddWarning(m.Node.ValueString()+" was rebuilt with other arguments", advice+", and raise user_data_wo_version.")
+		diags.AddWarning(m.Node.ValueString()+" was rebuilt with other arguments", advice+"raise user_data_wo_version while rebuild is true.")
 	} else if !m.hasSystem() {
-		diags.AddWarning("The last rebuild of "+m.Node.ValueString()+" has failed", advice+".")
+		diags.AddWarning("The last rebuild of "+m.Node.ValueString()+" has failed", advice+"set rebuild = true.")
 	}
 }
 

@@ -12,6 +12,7 @@ import (
 	"os"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/hashicorp/terraform-plugin-framework/datasource"
@@ -35,6 +36,10 @@ type site struct {
 	refreshed     sync.Map // the IDs of the instances that this plan has read from the state
 	plannedImages sync.Map // the client.Image that this plan will store, by name; without a URL, it is not known yet
 	keptImages    sync.Map // the names of those among them that the state has already
+
+	// A resource that is renamed without a moved block is planned twice, in any order. The later call fails the plan.
+	destroys atomic.Bool           // this plan destroys an instance that has no successor under its address
+	excused  atomic.Pointer[error] // a refusal of a new instance that only warns unless it does
 }
 
 type settings struct {
