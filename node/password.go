@@ -60,5 +60,6 @@ func (n *Node) ChangesPassword() bool { return n.Intent != nil && n.Intent.Verb 
 // of which the drivers know nothing (S26).
 func (n *Node) LoginsReserved(now time.Time) bool {
 	r := n.Refused
-	return n.ChangesPassword() || r != nil && r.ByChange && now.Before(r.Until)
+	leftRefusals := r != nil && r.ByChange && now.Before(r.Until)
+	return n.ChangesPassword() || leftRefusals
 }

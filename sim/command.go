@@ -108,7 +108,14 @@ func (b *BMC) isAnsweredElsewhere(s *session, netfn, cmd byte) bool {
 // mutating reports whether a retransmitted command must not run twice: chassis control, boot options, resets, a new password, the
 // erasure of the event log.
 func mutating(netfn, cmd byte) bool {
-	return netfn == chassis && (cmd == 2 || cmd == 8) || netfn == app && (cmd == 2 || cmd == 3 || cmd == 0x47) || netfn == storage && cmd == 0x47
+	switch netfn {
+	case chassis:
+		return cmd == 2 || cmd == 8
+	case app:
+		return cmd == 2 || cmd == 3 || cmd == 0x47
+	default:
+		return netfn == storage && cmd == 0x47
+	}
 }
 
 // repeatWithin is how long a request with the same rqSeq and content counts as sent again: rqSeq has only 64 values.

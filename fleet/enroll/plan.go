@@ -98,7 +98,9 @@ func Plan(records []Record, defaults map[string]any, enrolled []Enrolled, driver
 			m.UUID = e.UUID
 		} else if e := existing["name "+m.Name]; e != nil && m.Origin == nil {
 			m.UUID, m.WasVerified = e.UUID, e.State != node.Enroll && e.State != node.Verifying
-			if r.noBMC != "" && enrolledBMC == "" && m.BMC != "" && e.State == node.Enroll && e.Power == m.power {
+			bringsBMC := r.noBMC != "" && enrolledBMC == "" && m.BMC != ""
+			awaitsOne := e.State == node.Enroll && e.Power == m.power
+			if bringsBMC && awaitsOne {
 				m.addsBMC = true
 			} else if enrolledBMC != m.BMC && !m.lacksBMC {
 				found.add(m.Source, fmt.Sprintf("name %s belongs to an enrolled node with BMC %s, not %s", m.Name, cmp.Or(enrolledBMC, "none"), cmp.Or(m.BMC, "none")))

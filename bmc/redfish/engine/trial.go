@@ -50,7 +50,8 @@ func (c *Client) Try(ctx context.Context, password, secret string) (*Client, err
 // a new password.
 func (c *Client) loginOnce(ctx context.Context, svc *service, basicWorks bool) (*credential, error) {
 	auto := c.place.Auth == AuthAuto
-	prefersBasic := auto && (svc.sessions == "" || basicWorks)
+	suitsBasic := svc.sessions == "" || basicWorks
+	prefersBasic := auto && suitsBasic
 	if c.place.Auth != AuthBasic && !prefersBasic {
 		cred, err := c.openSession(ctx, urgent, svc)
 		if err == nil {

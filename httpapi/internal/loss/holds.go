@@ -86,7 +86,8 @@ func (m Maintenance) Notices(n *node.Node, withReasons bool) (all []Notice) {
 func (m Maintenance) means(h node.Hold) bool {
 	if m.Request.Only != nil {
 		isNamed := m.Request.Reason != "" || m.Request.Only.Fault != "" // a pattern can fit more than its user knows
-		return h.Kind == node.HoldBatch || isNamed && h.Kind != node.HoldSuspect
+		meantByName := isNamed && h.Kind != node.HoldSuspect
+		return h.Kind == node.HoldBatch || meantByName
 	}
 	return h == asShown(m.Routine)
 }

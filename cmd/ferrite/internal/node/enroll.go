@@ -180,7 +180,8 @@ func (e *enrollment) records(stdin io.Reader, args []string) ([]enroll.Record, e
 	if e.file == "" && (len(e.columns) > 0 || e.mapping.IgnoreOthers) {
 		return nil, errors.New("--column and --ignore-other-columns need --file")
 	}
-	if e.leases != "" && (e.file == "" || e.update.file != "") {
+	addsFromFile := e.file != "" && e.update.file == ""
+	if e.leases != "" && !addsFromFile {
 		return nil, errors.New("--leases needs --file")
 	}
 	if e.ironic != (ironicFlags{}) {

@@ -85,7 +85,8 @@ and {"fault":NAME}. Faults for that and --agent-fault:
 			if cfg.BridgeFaults, err = shares[sim.BridgeFault]("bridge-fault", bridgeFaults); err != nil {
 				return cmdutil.Usage(err)
 			}
-			if cfg.PasswordFaults, err = shares[sim.PasswordFault]("password-fault", passwordFaults); err != nil {
+			cfg.PasswordFaults, err = shares[sim.PasswordFault]("password-fault", passwordFaults)
+			if err != nil {
 				return cmdutil.Usage(err)
 			}
 			if cfg.Blades > 0 && rf.cfg.Listen != "" {
