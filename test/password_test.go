@@ -175,3 +175,34 @@ func (s *site) showFiles(shown map[string]string) {
 	}))
 	assert.True(s.t, hasKey, "the records are not readable, so the search proves nothing")
 }
+
+// A repeat must not go on to other machines of a model that has garbled its password, and a new name means a new password (S26).
+func TestARepeatedPasswordChangeMindsWhatWentBefore(t *testing.T) {
+	t.Parallel()
+	farm := newFarm(t, 3, "--password", factoryPassword)
+	farm.put(1, map[string]any{"password_fault": "garbles"})
+	s := &site{t: t, dir: t.TempDir()}
+	s.api, s.nats = fmt.Sprintf("http://127.0.0.1:%d", freePort(t, "tcp")), fmt.Sprintf("127.0.0.1:%d", freePort(t, "tcp"))
+	s.start()
+	for i := range 3 {
+		info := farm.driverInfo(i)
+		info["ipmi_password"] = factoryPassword
+		code, doc := s.call("POST", "/v1/nodes", map[string]any{"driver": "ipmi", "name": fmt.Sprint("n", i), "driver_info": info})
+		require.Equal(t, http.StatusCreated, code, doc)
+	}
+	keyFile := filepath.Join(t.TempDir(), "key")
+	require.NoError(t, os.WriteFile(keyFile, []byte(strings.Repeat("A", 43)+"="), 0o600))
+	change := func(targets string) string {
+		command := run(t, "node", "bmc-password", targets, "--key-file", keyFile, "--api", s.api)
+		command.exit()
+		return command.out.String()
+	}
+
+	assert.Regexp(t, `(?s)changed: n2.*n1 failed: The BMC has accepted neither`, change("n[1-2]"))
+	assert.Contains(t, change("n[0-1]"), "n0 failed: not asked")
+	assert.Equal(t, factoryPassword, farm.get(0)["password"])
+
+	assert.Contains(t, change("n2"), "confirmed: n2")
+	require.Zero(t, run(t, "node", "set", "n2", "name=web", "--api", s.api).exit())
+	assert.Contains(t, change("web"), "changed: web")
+}

@@ -27,7 +27,7 @@ func (s *step) onSetBMCPassword(m node.SetBMCPassword) (node.Decision, error) {
 	state := rotation.State{Refused: n.Refused}
 	state.Again = n.DriverInternalInfo[node.PasswordChangeKey] != nil
 	if state.Begin(s.env.Now, s.storedPassword(n) == m.Password) == rotation.Spent {
-		return node.Decision{}, node.Refuse(m.MsgName(), n, node.Conflict, "The BMC has refused two logins. %s", tryLater(&state))
+		return node.Decision{}, node.Refuse(m.MsgName(), n, node.Conflict, "The BMC has refused or left unanswered two logins. %s", tryLater(&state))
 	}
 
 	n.LastError = ""
@@ -155,13 +155,13 @@ func answerOf(m node.Done) rotation.Answer {
 func passwordFailure(state *rotation.State, verdict rotation.Verdict) (outcome, text string) {
 	switch {
 	case verdict == rotation.Declined:
-		return node.PasswordFailed, "The BMC refuses the new password; the old one still works"
+		return node.PasswordFailed, "The BMC has not taken the new password; the old one still works"
 	case verdict == rotation.Ignored:
 		return node.PasswordFailed, "The BMC has not applied the new password within five minutes; the old one still works. Repeat the command"
 	case verdict == rotation.Spent && state.Sent:
 		return node.PasswordUnproven, "The BMC has accepted neither the new nor the old password after the change. " + tryLater(state)
 	case verdict == rotation.Spent:
-		return node.PasswordFailed, "The BMC has refused two logins, and no change was sent. " + tryLater(state)
+		return node.PasswordFailed, "The BMC has refused or left unanswered two logins, and no change was sent. " + tryLater(state)
 	case state.Sent:
 		return node.PasswordUnproven, "The BMC takes no login since the change, so it may have either password. Repeat the command when it answers"
 	default:
@@ -173,7 +173,7 @@ func passwordFailure(state *rotation.State, verdict rotation.Verdict) (outcome, 
 func tryLater(state *rotation.State) string {
 	at := state.NextTry().Truncate(time.Minute).Add(time.Minute)
 	return "Another refusal could lock the account, so repeat the command after " + at.UTC().Format(time.RFC3339) +
-		`, or store the right password with "ferrite node set"`
+		`. If the BMC has another password than the stored one, store it with "ferrite node set"`
 }
 
 // storePassword follows the proof. A repeated command leaves the time of the first.

@@ -36,6 +36,7 @@ type Runner struct {
 	Hint   func(failed []string) string // what to do about nodes that failed; nil = nothing is known
 	Labels map[string]string            // the table's words for outcomes whose own name would mislead
 	Ends   map[string]node.State        // the awaited state of each node, if it is not the same for all
+	First  map[string]bool              // without a job, these nodes end before any other starts
 
 	ReadsBMCs bool // Read asks BMCs, and not only the conductor
 
@@ -146,7 +147,9 @@ func (m *Runner) Run(c *cobra.Command, what string, names []string, do func(ctx 
 		if m.saysPending() {
 			stop = results.sayPending(above, 5*ui.QuietWait, names)
 		}
-		m.inWaves(c.Context(), names, results, above, func(wave []string) { m.directly(c.Context(), wave, results, meter, do) })
+		send := func(wave []string) { m.directly(c.Context(), wave, results, meter, do) }
+		m.inWaves(c.Context(), slices.DeleteFunc(slices.Clone(names), func(name string) bool { return !m.First[name] }), results, above, send)
+		m.inWaves(c.Context(), slices.DeleteFunc(slices.Clone(names), func(name string) bool { return m.First[name] }), results, above, send)
 		stop()
 	}
 	if m.Steps != nil {

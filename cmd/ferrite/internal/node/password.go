@@ -15,12 +15,16 @@ import (
 	"ferrite/cmd/ferrite/internal/batch"
 	"ferrite/cmd/ferrite/internal/cmdutil"
 	"ferrite/cmd/ferrite/internal/passwordkey"
+	"ferrite/internal/hostrange"
 	"ferrite/internal/shared/pace"
 	"ferrite/node"
 )
 
 // passwordPoll is the pause between two looks at a node. Each change waits for 15 s, and many are under way.
 const passwordPoll = 2 * time.Second
+
+// longestQuery bounds a selector in a URL, in bytes.
+const longestQuery = 2000
 
 func newBMCPassword(a *cmdutil.API) *cobra.Command {
 	m := &batch.Runner{API: a, Wait: true, Window: pace.Reading, Question: "Change the passwords?", OnlyIfTyped: true}
@@ -45,6 +49,11 @@ once, and no further one starts after a BMC has accepted neither password.` + ba
 			if err != nil {
 				return err
 			}
+			m.First, err = unprovenAmong(c.Context(), a, names)
+			if err != nil {
+				return cmdutil.Explain(err, a)
+			}
+
 			fmt.Fprintln(c.ErrOrStderr(), "Other tools that log in to these BMCs with the same account will stop working, and their attempts can lock it.")
 			return m.Run(c, "bmc-password", names, func(ctx context.Context, target string) (string, error) {
 				end, err := changePassword(ctx, m, api, key, target)
@@ -56,6 +65,37 @@ once, and no further one starts after a BMC has accepted neither password.` + ba
 	m.Bind(c)
 	m.BindPace(c)
 	return c
+}
+
+// unprovenAmong returns the nodes whose BMCs have accepted neither password after an earlier change, by their names and UUIDs.
+func unprovenAmong(ctx context.Context, a *cmdutil.API, targets []string) (map[string]bool, error) {
+	api, err := a.Client(client.WithExtensions())
+	if err != nil {
+		return nil, err
+	}
+	defer api.Close()
+
+	selector := hostrange.Fold(targets)
+	if len(selector) > longestQuery {
+		selector = "*"
+	}
+
+	unproven := map[string]bool{}
+	query := client.Query{Fields: []string{"uuid", "name", "driver_internal_info"}, Filter: map[string]string{"selector": selector}}
+	for n, err := range api.Nodes(ctx, query) {
+		if err != nil {
+			return nil, err
+		}
+		if isUnproven(n) {
+			unproven[n.Name] = true
+			unproven[n.UUID] = true
+		}
+	}
+	return unproven, nil
+}
+
+func isUnproven(n *client.Node) bool {
+	return n != nil && n.DriverInternalInfo[node.PasswordChangeKey] == node.PasswordUnproven
 }
 
 func changePassword(ctx context.Context, m *batch.Runner, api *client.Client, key passwordkey.Key, target string) (string, error) {
@@ -70,19 +110,20 @@ func changePassword(ctx context.Context, m *batch.Runner, api *client.Client, ke
 		}
 		return api.SetBMCPassword(ctx, n.UUID, key.Password(n.Name), key.Fingerprint())
 	})
-	if err != nil {
-		return "", err
+
+	last := n
+	if err == nil {
+		_, err = m.Await(ctx, target, "", func(ctx context.Context) (_ *client.Node, err error) {
+			last, err = api.WaitBMCPassword(ctx, target, key.Fingerprint())
+			return last, err
+		})
 	}
 
-	end := "changed"
-	if n.DriverInternalInfo[node.PasswordKeyKey] == key.Fingerprint() {
-		end = "confirmed"
+	switch {
+	case err == nil && last.DriverInternalInfo[node.PasswordSetAtKey] == n.DriverInternalInfo[node.PasswordSetAtKey]:
+		return "confirmed", nil
+	case err != nil && isUnproven(last):
+		m.Stop("not asked: another BMC has accepted neither password after its change. Check that one, or leave out its model")
 	}
-	return m.Await(ctx, target, end, func(ctx context.Context) (*client.Node, error) {
-		last, err := api.WaitBMCPassword(ctx, target, key.Fingerprint())
-		if last != nil && last.DriverInternalInfo[node.PasswordChangeKey] == node.PasswordUnproven {
-			m.Stop("not asked: another BMC has accepted neither password after its change. Check that one before you go on")
-		}
-		return last, err
-	})
+	return "changed", err
 }

@@ -34,7 +34,7 @@ func Read(file string, notes io.Writer) (Key, error) {
 	}
 	key, err := clusterkey.Parse(string(text))
 	if err != nil {
-		return nil, fmt.Errorf("--key-file %s: %w", file, err)
+		return nil, fmt.Errorf(`--key-file %s: wanted one key alone, as "ferrite cluster key" prints it: %w`, file, err)
 	}
 	fmt.Fprintln(notes, "key:", Key(key).Fingerprint())
 	return key, nil
