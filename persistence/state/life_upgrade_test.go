@@ -65,8 +65,10 @@ func TestWayBackKeepsEveryKindThroughRotationAndBackup(t *testing.T) { // L1, L3
 
 	backup := rotateAndBackUp(t, filepath.Join(releases, clusterversion.PreviousRelease, "usr/bin/ferrite"), dir)
 	for _, row := range []fact.Row{fact.Doubt, fact.Agreed, fact.Countdown, fact.RabbitSenders, fact.Outages} {
-		delete(want, row.Key()) // a conductor updates these when it starts
-		delete(want, row.KeyOf(sampleID))
+		key := row.Key()
+		delete(want, key) // a conductor updates these when it starts
+		key.ID += sampleID
+		delete(want, key)
 	}
 	want.verifyAndRestore(t, dir, backup)
 }
