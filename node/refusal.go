@@ -19,7 +19,7 @@ type Refusal struct {
 
 // NewerPasswordKey is true in driver_internal_info once something other than enrollment has changed the BMC password of an unverified
 // node. A repeated enrollment then leaves its login alone. It is stored from cluster version 7 on.
-const NewerPasswordKey = "bmc_password_newer_than_file"
+const NewerPasswordKey = "bmc_login_newer_than_file"
 
 // Asked reports whether a user's request opened the operation, rather than the conductor.
 func (i *Intent) Asked() bool { return i != nil && !i.Sync && i.Request != "" }

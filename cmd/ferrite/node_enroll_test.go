@@ -146,7 +146,7 @@ func TestEnrollAgainKeepsAPasswordThatWasChangedSince(t *testing.T) {
 	require.Regexp(t, "^1\n", enrollWith("factory"))
 	n, err := api.GetNode(t.Context(), "n1")
 	require.NoError(t, err)
-	assert.NotContains(t, n.DriverInternalInfo, "bmc_password_newer_than_file", "a file may correct itself again")
+	assert.NotContains(t, n.DriverInternalInfo, "bmc_login_newer_than_file", "a file may correct itself again")
 
 	require.Equal(t, "0\nchanged: n1\n", transcript("node set n1 bmc_password=newer"))
 	n, err = api.GetNode(t.Context(), "n1")
