@@ -28,13 +28,16 @@ func Read(file string, notes io.Writer) (Key, error) {
 	if file == "" {
 		return nil, cmdutil.Usagef(`--key-file is missing: make one with "ferrite cluster key > FILE", and keep it as you keep the cluster key`)
 	}
+	if _, err := clusterkey.Parse(file); err == nil { // the error of the file would quote it
+		return nil, cmdutil.Usagef("--key-file is a key: wanted the name of a file that has it")
+	}
 	text, err := textfile.Read(file)
 	if err != nil {
 		return nil, fmt.Errorf("--key-file: %w", err)
 	}
 	key, err := clusterkey.Parse(string(text))
 	if err != nil {
-		return nil, fmt.Errorf(`--key-file %s: wanted one key alone, as "ferrite cluster key" prints it: %w`, file, err)
+		return nil, fmt.Errorf("--key-file %s must have one key and nothing else: %w", file, err)
 	}
 	fmt.Fprintln(notes, "key:", Key(key).Fingerprint())
 	return key, nil

@@ -4,7 +4,9 @@
 package passwordkey
 
 import (
+	"encoding/base64"
 	"fmt"
+	"io"
 	"strings"
 	"testing"
 
@@ -38,4 +40,11 @@ func TestPasswordsHaveOneShapeAndDiffer(t *testing.T) {
 		require.False(t, seen[password])
 		seen[password] = true
 	}
+}
+
+func TestAKeyInPlaceOfItsFileIsNotQuoted(t *testing.T) {
+	key := base64.StdEncoding.EncodeToString(countingKey())
+	_, err := Read(key, io.Discard)
+	require.Error(t, err)
+	assert.NotContains(t, err.Error(), key)
 }
