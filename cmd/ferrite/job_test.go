@@ -73,7 +73,7 @@ func TestJobsPrintWhatSingleRequestsPrint(t *testing.T) {
 	require.NoError(t, err)
 	assert.Len(t, jobs, len(lines))
 
-	assert.Regexp(t, "^1\n.*403", transcript("node maintenance off n1 --dry-run"+noJobs))
+	assert.Regexp(t, "^1\nwarning: n1: .*fan.*\n.*403", transcript("node maintenance off n1 --dry-run"+noJobs))
 	assert.Regexp(t, "^1\n.*may have started", transcript("node maintenance off n[1-52] --yes --api "+withoutJobs(t, address, http.StatusBadGateway)))
 	assert.Regexp(t, "^2\n.*add --yes", transcript("node maintenance off --select n*"))
 	assert.Equal(t, "0\nwould be accepted: n[1-52]\n", transcript("node maintenance off --select maintenance=true --dry-run"))
