@@ -153,7 +153,10 @@ func TestAMachineThatAnOperatorHasStoppedDuringTheOutageIsNotStarted(t *testing.
 		require.Equal(t, "m1", u.selected(`fault="power failure"`))
 		r.want(http.StatusAccepted, "PUT", "nodes/m1/maintenance", `{"reason":"the supply smokes"}`)
 		r.bmcs.BMC(1).SetDead(false)
-		time.Sleep(6 * time.Minute)
+		time.Sleep(7 * time.Minute)
+		r.want(http.StatusOK, "GET", "nodes/m1", "", `"fault":null`, `"maintenance_reason":"the supply smokes"`)
+		r.want(http.StatusAccepted, "DELETE", "nodes/m1/maintenance", "")
+		time.Sleep(2 * time.Minute)
 
 		assert.Equal(t, "m0 m1", u.selected("power=off maintenance=false"))
 		assert.Empty(t, u.selected("stayed_off=true"))
