@@ -36,11 +36,12 @@ type yard struct {
 // newYard starts three conductors and so many machines.
 func newYard(t *testing.T, bin string, env func(*site) []string, machines int, simFlags ...string) *yard {
 	t.Helper()
-	y := preparedYard(t, bin, env)
+	y := preparedYard(t, bin, func(*site) []string { return nil })
 	front := httptest.NewServer(http.HandlerFunc(y.passOn))
 	t.Cleanup(front.Close)
 	for _, s := range y.all {
 		s.args = append(s.args, "--boot-url", front.URL, "--agent-api-url", front.URL)
+		s.env = env(s) // it comes last, because it may add flags that replace these
 	}
 	y.startAll()
 	y.farm = newFarm(t, machines, append([]string{"--agents", "--boot-url", front.URL, "--agent-speed", "50", "--agent-step", "200ms"}, simFlags...)...)
