@@ -146,11 +146,11 @@ func fillFolder(t *testing.T, dir string, version clusterversion.Version) (*raft
 	} {
 		storetest.Commit(t, s, persistence.Tx{If: []persistence.Cond{{Key: first.Key}}, Put: []persistence.Put{first}})
 	}
-	puts := samples()
+	puts := samplesAt(version)
 	storetest.Commit(t, s, persistence.Tx{If: []persistence.Cond{{Key: puts[0].Key}}, Put: puts})
 
 	all := records{state.ClusterKey: []byte("id"), state.VersionKey: state.EncodeVersion(version)}
-	for _, put := range samples() {
+	for _, put := range samplesAt(version) {
 		all[put.Key] = put.Value
 	}
 	for _, kind := range persistence.Kinds() {
@@ -168,6 +168,34 @@ func contentOf(t *testing.T, value any) (content any) {
 	delete(fields, "Rev")
 	delete(fields, "Created")
 	return content
+}
+
+// newestFields are those that no conductor stores below the newest cluster version (L1).
+var newestFields = []string{"Node.OffWithParent", "Intent.Change", "Refusal.ByChange"}
+
+// samplesAt returns the samples as a cluster of a version can have them.
+func samplesAt(version clusterversion.Version) []persistence.Put {
+	puts := samples()
+	if version < clusterversion.Newest {
+		for _, put := range puts {
+			clearNewestFields(reflect.ValueOf(put.Value))
+		}
+	}
+	return puts
+}
+
+func clearNewestFields(v reflect.Value) {
+	v = reflect.Indirect(v)
+	if v.Kind() != reflect.Struct {
+		return
+	}
+	for field, value := range v.Fields() {
+		if slices.Contains(newestFields, v.Type().Name()+"."+field.Name) {
+			value.SetZero()
+		} else if field.IsExported() {
+			clearNewestFields(value)
+		}
+	}
 }
 
 // assertIn compares the records with a store. A nil value stands for one that must be gone.
