@@ -55,8 +55,6 @@ const ControlHelp = `  power         "on" or "off", as if by the power button
   reactions     how such commands are treated in turn: a list of obey, busy (0xC0), decline (0xD5), timeout (0xC3),
                 ignore, silence and lose-answer; [] ends it
   password      a new password of up to 20 bytes; open sessions stay, and "" restores the first one
-  forced_change true: Redfish allows nothing but a change of the password, until it gets one
-  password_fault the name of a fault of such changes, or "" for none
   fault         a fault's name, or "" for none; this also unlocks the account
   bridge_fault  the name of a fault on the way to a blade, or "" for none
   broken        the machine's defects: a list of supply, fan, heat, open, memory, processor, drive, and for a Redfish GPU baseboard xid
@@ -68,6 +66,11 @@ const ControlHelp = `  power         "on" or "off", as if by the power button
   serial        a new serial number
   event         an entry for the event log (IPMI 32.1) in hex: time (little-endian, 0 = now), generator, format, sensor type,
                 sensor number, event type and data. "00000000 2000 04 01 05 01 593c2f" is a critical inlet temperature
+`
+
+// AccountHelp continues [ControlHelp], whose value is part of the released interface.
+const AccountHelp = `  forced_change true: Redfish allows nothing but a change of the password, until it gets one
+  password_fault the name of a fault of such changes, or "" for none
 `
 
 // change is the body of PUT /bmcs/{i}; nil = leave.

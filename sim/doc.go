@@ -18,7 +18,7 @@
 //
 // Faults are set in Config and through the handles: latency, jitter, loss, dead BMCs, refused power, a pulled plug. All randomness
 // comes from Config.Seed. The control API offers the same over HTTP, on loopback only: GET / (summary), GET /bmcs/{i} (state and
-// 64 of the last commands; Get Chassis Status is only counted), and PUT /bmcs/{i} with the keys of [ControlHelp].
+// 64 of the last commands; Get Chassis Status is only counted), and PUT /bmcs/{i} with the keys of [ControlHelp] and [AccountHelp].
 //
 // With Config.Profile, machines take as long as real ones. A machine has a timer only while it shuts down.
 //

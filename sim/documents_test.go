@@ -13,7 +13,7 @@ import (
 func TestUsersAreToldOfEverything(t *testing.T) {
 	keys := reflect.TypeFor[change]()
 	for i := range keys.NumField() {
-		if key := keys.Field(i).Tag.Get("json"); !strings.Contains("\n"+ControlHelp, "\n  "+key+" ") {
+		if key := keys.Field(i).Tag.Get("json"); !strings.Contains("\n"+ControlHelp+AccountHelp, "\n  "+key+" ") {
 			t.Errorf("ControlHelp has no line for %s", key)
 		}
 	}

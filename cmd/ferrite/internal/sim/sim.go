@@ -39,7 +39,7 @@ dead is fixed by the seed. Datagrams whose destination is outside 127.0.0.0/8 ar
 ` + profileHelp + `
 With --control, a small HTTP API inspects and changes the BMCs directly. GET / shows totals, and GET /bmcs/3 shows
 one BMC with its last 64 commands. PUT /bmcs/3 takes a JSON object with any of these keys:
-` + sim.ControlHelp + `
+` + sim.ControlHelp + sim.AccountHelp + `
 Faults for --fault and PUT, one per BMC:
 ` + faultLines(sim.Faults()) + `
 Each BMC has a serial console (SOL) with a small shell behind it. --loss, --latency and faults such as lossy and
