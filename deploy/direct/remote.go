@@ -81,7 +81,11 @@ func shared[T comparable](ctx context.Context, reads *sync.Map, key string, read
 		if r.answer == *new(T) && r.err == nil { // each try at a server that only the machines reach may take sourceWait
 			known = sourceKnown
 		}
-		time.AfterFunc(known, func() { reads.Delete(key) })
+		if _, missing := errors.AsType[missingFile](r.err); missing { // it may be uploaded right after this refusal
+			reads.Delete(key)
+		} else {
+			time.AfterFunc(known, func() { reads.Delete(key) })
+		}
 		close(r.done)
 	}()
 	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), sourceWait) // others wait for it too
