@@ -52,6 +52,7 @@ func TestOpenTofu(t *testing.T) {
 		{"imported disk", importedDisk},
 		{"replaced disk", replacedDisk},
 		{"redirected disk", redirectedDisk},
+		{"week", week}, // it comes before the cases that change the disks of its pool
 		{"repaired disk", repairedDisk},
 		{"aborted rebuild", abortedRebuild},
 		{"twin disks", twinDisks},
@@ -61,7 +62,6 @@ func TestOpenTofu(t *testing.T) {
 		{"arguments", allArguments},
 		{"installer", installer},
 		{"example", example},
-		{"week", week},
 		{"bad day", badDay},
 	} {
 		t.Run(c.name, func(t *testing.T) { c.run(t, d) })
