@@ -8,7 +8,7 @@ import (
 	"time"
 )
 
-// Guard is what a node keeps of its BMC's work (S17). This file has its states and transitions, and rules/guardlife.go says when they happen.
+// Guard is what a node keeps of its BMC's work (S17). This file has its states and transitions, and package bmcwork says when they happen.
 //
 //	off --Record--> recorded --Raise--> raised --Forget--> named
 //	off <--Forget-- recorded <--Lower-- raised <--Record-- named

@@ -114,7 +114,7 @@ func (s *step) leaveRamdisk(from node.State, i *node.Intent, cut bool) {
 	hasInstance := serves || node.FlowOfState[from] == node.RescueFlow
 	untouched := hasInstance && preparesBoot(i) && !i.Inserted
 	bmcWorks := i.Switches() == "" && s.env.Facts.PowerInvalid == "" // one that has just failed would fail again and overwrite last_error
-	useBMC := s.mayPowerOffAfter(i) && !untouched && bmcWorks
+	useBMC := s.bmcWork().MayPowerOffAfter(i) && !untouched && bmcWorks
 	bySettings := off != nil && off(&s.env.Policy) && !i.Stop
 	wanted := cut || bySettings || strandsInstaller(n, i, s.env.Facts.Drivers)
 	canGoOff := n.PowerState == node.PowerOn && !n.DisablePowerOff

@@ -65,7 +65,7 @@ func (s *step) settleMachine() {
 	s.noteUnprotected()
 	belief.Settle(&s.env.Facts, s.old, s.n)
 	s.keepWriteWait()
-	s.d.UnaskedCut = s.cutsUnasked()
+	s.d.UnaskedCut = s.bmcWork().CutsUnasked(s.msg, s.d.Synced)
 }
 
 // settleReports updates what clients read. It changes no protection.

@@ -56,6 +56,11 @@ func (s *step) patience(i *node.Intent) time.Duration {
 	}
 }
 
+// retriesBoot reports whether a machine that does not come up is switched off and on. A boot that writes firmware takes its time.
+func (s *step) retriesBoot(i *node.Intent) bool {
+	return s.env.Policy.BootRetry > 0 && i.Revived < mostRevived && !i.UnderWay().Kept
+}
+
 // waited checks a paused operation: a late one is retried or fails, and a new owner polls its step.
 // A new owner also restarts the deadline: another clock has set it, and heartbeats were lost while no conductor ran.
 func (s *step) waited(p *node.Intent) (node.Decision, error) {
@@ -79,7 +84,7 @@ func (s *step) waited(p *node.Intent) (node.Decision, error) {
 		return s.revive(s.lastSign(p))
 	case p.InBand():
 		return s.probe(p)
-	case !p.Sought.IsZero() && mayReviveNow(p):
+	case !p.Sought.IsZero() && !p.OnBMC(): // no boot may interrupt the BMC's work
 		return s.revive("a second lookup got no token, and no heartbeat followed: the agent has restarted, or another machine has the same MAC address")
 	case p.Waits == node.WaitAgent && s.retriesBoot(p):
 		return s.revive("it was not heard " + s.env.Policy.BootRetry.String() + " after the machine was switched on")

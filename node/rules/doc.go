@@ -15,8 +15,9 @@
 //
 // Where to find what: dispatch.go names the rule of each message, and admit.go asks the gate about it. operations.go has a row for each
 // operation. power.go is about power requests, and powersync.go carries out what package belief decides about a reading.
-// manage.go is about the BMC itself. provision.go starts flows, flow.go runs their
-// steps, and outcome.go ends them. resume.go takes over what a lost owner has left, and update.go is PATCH.
+// guardlife.go and writewait.go do the same for package bmcwork. manage.go is about the BMC itself.
+// provision.go starts flows, flow.go runs their steps, and outcome.go ends them.
+// resume.go takes over what a lost owner has left, and update.go is PATCH.
 // The stories in testdata/stories show each rule by example: read those first, and add one for each new rule.
 //
 // # Concurrency and failure

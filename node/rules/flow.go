@@ -44,7 +44,7 @@ func (s *step) stepDone(m node.Done) (node.Decision, error) {
 		i.Tries++
 		s.history(n.ProvisionState.Flow().History, fmt.Sprintf("step %s.%s has failed and is run again: %s", i.Steps[0].Interface, i.Steps[0].Step, failed), true)
 		return s.proceed()
-	case failed != "" && s.repeatsSwitch(i):
+	case failed != "" && s.bmcWork().RepeatsSwitch(i):
 		s.postponeSwitch(i, failed)
 	case failed != "" && p.Optional:
 		s.history(n.ProvisionState.Flow().History, fmt.Sprintf("phase %q has failed, and is passed over: %s", placeOf(i), failed), true)
@@ -86,13 +86,13 @@ func (s *step) proceed() (node.Decision, error) {
 			if p.Waits != "" {
 				return s.pause(p.Waits)
 			}
-			if s.awaitsFirmware(i) {
+			if s.bmcWork().AwaitsFirmware(i) {
 				return s.awaitFirmware(i)
 			}
 			s.next(s.nextStep(i))
 			return s.commit()
 		}
-		if i.Stop && s.mayEndAfterStep(i) {
+		if i.Stop && s.bmcWork().MayEndAfterStep(i) {
 			return s.stopped(i)
 		}
 		rest := i.Steps[1:]

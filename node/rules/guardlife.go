@@ -6,12 +6,60 @@ package rules
 import (
 	"cmp"
 	"fmt"
+	"slices"
 	"strings"
 
 	"ferrite/node"
+	"ferrite/node/gate"
+	"ferrite/node/internal/belief"
+	"ferrite/node/internal/bmcwork"
 )
 
-// settleBMCTask drops the task of a flow that fails, if the failure proves that the BMC has no work. Any other failure leaves it.
+// bmcWork returns the facts for package bmcwork, whose decisions this file applies (S17).
+func (s *step) bmcWork() bmcwork.Facts {
+	row := func(st node.StepSpec) *node.StepRow { return stepRow(s.env.Facts.Drivers, s.n, st) }
+	return bmcwork.Facts{Env: &s.env, Old: s.old, Node: s.n, Row: row}
+}
+
+// trackBMCTask keeps the node's task in step with its running flow. It runs before every rule too, because a flow that 0.2.0
+// has begun has no task in the record.
+func (s *step) trackBMCTask() {
+	if i := s.n.RunningFlow(); i != nil {
+		s.trackFlow(i)
+	}
+}
+
+func (s *step) trackFlow(i *node.Intent) {
+	guard, steps := s.bmcWork().Track(i)
+	s.n.Guard = guard
+	if steps != nil {
+		i.Steps = steps
+	}
+}
+
+// noteEffect records what an effect is about to do to the machine and to the BMC's work.
+func (s *step) noteEffect(i *node.Intent, e node.Effect) {
+	work := s.bmcWork()
+	i.Stopped = work.Stops(i, s.agentRuns())
+	s.n.Guard = work.BeforeEffect(i, e)
+}
+
+// awaitFirmware begins the wait for a firmware task.
+func (s *step) awaitFirmware(i *node.Intent) (node.Decision, error) {
+	i.Task = i.Steps[0].Name()
+	e := s.nextStep(i)
+	i.Phase, i.Class = e.Phase, e.Class
+	return s.pause(node.WaitTask)
+}
+
+// noteProgress stores what a poll has found out about the task.
+func (s *step) noteProgress(l *node.Learned) {
+	if l != nil && l.Task != nil && s.n.Guard.HasTask() {
+		s.n.Guard.Record(*l.Task)
+	}
+}
+
+// settleBMCTask records what the failure of a flow means for its task.
 func (s *step) settleBMCTask(i *node.Intent, cause node.Kind) {
 	if i == nil || len(i.Steps) == 0 || i.Waits == node.WaitPerson {
 		return
@@ -19,28 +67,27 @@ func (s *step) settleBMCTask(i *node.Intent, cause node.Kind) {
 	if !s.n.Guard.HasTask() { // a restore fails flows without a message
 		s.trackFlow(i)
 	}
-	t, _ := s.n.BMCTask()
 	done, _ := s.msg.(node.Done)
-	if i.RebootsForBMC() && done.Err != "" {
-		s.n.Guard.NoteFailedSwitch(false)
+	s.n.Guard = s.bmcWork().AfterFailure(i, cause, done)
+}
+
+// losesGuard reports whether a change of the record would keep a conductor from watching or guarding the node's task.
+func (s *step) losesGuard(m node.Msg) bool {
+	if s.n.Guard.State() == node.GuardOff {
+		return false
 	}
-	var proven bool
-	switch _, open := i.CurrentPart(); {
-	case s.beginsBMCTask(i): // the BMC has refused the request, or it was not sent
-		proven = done.Err != "" && !done.Unknown && i.Task == ""
-	case !open: // an abort between two steps
-		_, waits := s.nextWait(i)
-		endedWithoutBoot := t.Ended && !t.InBoot && t.Booted.IsZero()
-		proven = !waits || endedWithoutBoot
-	case s.awaits(i.Steps[0]): // the driver has seen the work fail
-		proven = cause == node.Internal && done.Err != ""
-	}
-	switch previous, remains := t.Previous(); {
-	case !proven, t.Deferred:
-	case remains:
-		s.n.Guard.Record(previous)
+	work := s.bmcWork()
+	switch m := m.(type) {
+	case node.SetMaintenance:
+		endsMaintenance := !m.On && len(s.n.HoldsAfter(m)) == 0
+		return work.NeedsMaintenance() && endsMaintenance
+	case node.UpdateNode:
+		after := step{n: s.n.Clone()}
+		after.assign(m)
+		endsMaintenance := !after.n.Maintenance && slices.Contains(m.Changed, "maintenance")
+		return work.NeedsMaintenance() && endsMaintenance || !work.SameMachine(*after.n)
 	default:
-		s.n.Guard.Forget()
+		return false
 	}
 }
 
@@ -52,28 +99,20 @@ const guardReason = "The BMC has unfinished work: see bmc_task in driver_interna
 func (s *step) keepGuard() {
 	n := s.n
 	s.trackBMCTask()
-	if n.Guard.HasTask() {
-		s.noteLateBoot()
+	done, answered := s.msg.(node.Done)
+	was := s.old.Intent
+	endsCommand := answered && was != nil && !preparesPower(was)
+	if n.Guard.HasTask() && endsCommand {
+		n.Guard = bmcwork.AfterCommand(n.Guard, was, done, s.env.Now)
 	}
 	t, kept := n.KeptBMCTask()
-	maintenanceUnset := s.old.Maintenance && !n.Maintenance && s.endsMaintenance()
-	if kept && maintenanceUnset && s.endsWithMaintenance(t) {
+	if kept && s.bmcWork().ReleasedBy(s.msg, t) {
 		s.releaseGuard()
 	} else if kept {
 		s.raiseGuard(t)
 	}
 	if !n.Maintenance {
 		n.Guard.Lower()
-	}
-}
-
-// endsMaintenance reports whether the message is a request that can end a maintenance.
-func (s *step) endsMaintenance() bool {
-	switch s.msg.(type) {
-	case node.SetMaintenance, node.UpdateNode:
-		return true
-	default:
-		return false
 	}
 }
 
@@ -109,29 +148,50 @@ func (s *step) releaseGuard() {
 	s.liftGuard(fmt.Sprintf("The guard for %s was released by %s, without proof that it has ended.", work, by(s.env.Meta.By)), true)
 }
 
-// onTaskSeen stores the look, unless the machine was switched or the record has changed meanwhile.
+// noteMissedStart runs when a request has failed to switch a guarded machine on. Some BMCs begin staged work as soon as a reboot
+// has switched the machine off, and refuse or ignore its power-on while they write. onTaskSeen repeats that power-on, unless another power
+// request or a restore has dropped the expectation.
+func (s *step) noteMissedStart(i *node.Intent, m node.Done) {
+	n := s.n
+	_, kept := n.KeptBMCTask()
+	if !kept || i.Phase != phaseOn || m.State == node.PowerOn {
+		return
+	}
+	if n.PowerState == node.PowerOn { // from before the reboot; "off" would make the power sync undo a late start (P8)
+		n.PowerState = node.PowerUnknown
+	}
+	belief.Expect(&s.env, s.n, node.PowerOn)
+	n.LastError = strings.TrimSuffix(n.LastError, ".") + "." + n.StartAdvice()
+}
+
+// onTaskSeen stores the look, and lifts the guard if the work is over.
 func (s *step) onTaskSeen(m node.TaskSeen) (node.Decision, error) {
-	t, kept := s.n.KeptBMCTask()
-	if !kept || s.n.Intent != nil || !t.Equal(m.Was) {
+	work := s.bmcWork()
+	t, isNews := work.News(m)
+	if !isNews {
 		return node.Decision{}, nil
 	}
-	m.Is.Path, m.Is.Job = cmp.Or(m.Is.Job, m.Is.Path), ""
-	starts := s.repeatsStart(m) // before the guard's maintenance ends
-	switch previous, remains := m.Is.Previous(); {
+	starts := work.StartIsDue(m) && s.mayRepeatStart() // before the guard's maintenance ends
+	switch previous, remains := t.Previous(); {
 	case m.Over && remains:
-		s.history("conductor", strings.TrimSpace(fmt.Sprintf("The guard stays for %s, although %s has ended. %s", previous, m.Is, m.Is.Failure)), m.Is.Failure != "")
+		s.history("conductor", strings.TrimSpace(fmt.Sprintf("The guard stays for %s, although %s has ended. %s", previous, t, t.Failure)), t.Failure != "")
 		s.n.Guard.Record(previous)
-	case m.Over && m.Is.Failure != "":
-		s.liftGuard(fmt.Sprintf("The guard is lifted, because %s has failed: %s", m.Is, m.Is.Failure), true)
+	case m.Over && t.Failure != "":
+		s.liftGuard(fmt.Sprintf("The guard is lifted, because %s has failed: %s", t, t.Failure), true)
 	case m.Over:
-		s.liftGuard(fmt.Sprintf("The guard is lifted, because %s has ended.", m.Is), false)
-	case t.Equal(m.Is) && s.n.Maintenance:
-		return node.Decision{}, nil
+		s.liftGuard(fmt.Sprintf("The guard is lifted, because %s has ended.", t), false)
 	default:
-		s.n.Guard.Record(m.Is)
+		s.n.Guard.Record(t)
 	}
 	if starts {
-		s.repeatStart()
+		s.history("conductor", "The power-on that has failed is repeated, because the BMC's task has ended.", false)
+		s.n.LastError = ""
+		s.openPower(node.PowerOn, 0, false)
 	}
 	return s.commit()
+}
+
+func (s *step) mayRepeatStart() bool {
+	f := &s.env.Facts
+	return s.mayCleanUp() && f.PowerInvalid == "" && !gateStops(f, s.n, gate.Starts, gate.Operator)
 }

@@ -64,7 +64,7 @@ func (s *step) revive(why string) (node.Decision, error) {
 	i := s.n.Intent
 	st, waited := i.Steps[0], i.Waits
 	i.Waits, i.Task, i.Sought = "", "", time.Time{}
-	if first, rest := s.stepsBeforeRevival(i); first != nil {
+	if first, rest := s.bmcWork().StepsBeforeRevival(i); first != nil {
 		s.startSteps(i, slices.Concat(first, []node.StepSpec{{Step: node.StepBoot}}, refreshed(rest)))
 		s.history(s.n.ProvisionState.Flow().History, fmt.Sprintf("the agent is booted again when the BMC has finished: %s", why), true)
 		return s.proceed()

@@ -9,6 +9,7 @@ import (
 
 	"ferrite/node"
 	"ferrite/node/internal/belief"
+	"ferrite/node/internal/bmcwork"
 )
 
 // A power cut that nobody has asked for is decided twice (P12). The first decision is marked, and its actor looks at the BMC instead of
@@ -17,27 +18,7 @@ import (
 // writeLookPause is the time between the looks for a flow that has missed its deadline.
 const writeLookPause = time.Minute
 
-// cutsUnasked reports whether the decision is a command of the power sync, or takes down a machine that a flow no
-// longer hears from.
-func (s *step) cutsUnasked() bool {
-	if synced := s.d.Synced; synced != nil {
-		return synced.Forced
-	}
-
-	was, i := s.old.Paused, s.n.Intent
-	resumes := was != nil && s.old.Intent == nil && i != nil
-	if !resumes || was.Stop || s.env.Facts.Outdated {
-		return false
-	}
-
-	_, timedOut := s.msg.(node.Activated)
-	poll, _ := s.msg.(node.Done)
-	bootsAgain := i.Revived > was.Revived
-	givesUp := s.n.ProvisionState.Row().Failure && i.CutsPower()
-	return (timedOut || poll.Gone) && (bootsAgain || givesUp)
-}
-
-// stepAfterLook lets such a cut through, or puts it off. The message has aged during the look, so it decides nothing else.
+// stepAfterLook lets an unasked cut through, or puts it off. The message has aged during the look, so it decides nothing else.
 func stepAfterLook(env node.Env, n *node.Node, m node.LookedBeforeCut) (node.Decision, error) {
 	_, isPoll := m.Msg.(node.Done) // it names its phase, and heartbeats change the revision all the time
 	if n == nil || n.Rev != m.Rev && !isPoll {
@@ -50,18 +31,12 @@ func stepAfterLook(env node.Env, n *node.Node, m node.LookedBeforeCut) (node.Dec
 	}
 	cut.UnaskedCut = false
 
-	wait, found := n.WriteWait()
-	if !found {
-		wait.Since = env.Now
-	}
-	wait.Seen = wait.Seen || m.Write.Sign == node.WriteRunning
-	wait.Over = false
-	why := whyWait(m.Write, wait)
 	target := node.PowerOff
 	if cut.Synced != nil {
 		target = cut.Synced.To
 	}
-	if why == "" || target == node.PowerOn && !holdsStart(m.Write.Sign, wait) {
+	wait, why := bmcwork.WaitFor(&env, n, m.Write, target)
+	if why == "" {
 		return cut, nil
 	}
 
@@ -96,28 +71,6 @@ func withWaitOver(n *node.Node) *node.Node {
 	belief.ResetRetries(n)
 	dropWriteNote(n)
 	return n
-}
-
-// whyWait words what a look has shown; "" = it holds nothing up.
-func whyWait(write node.FirmwareWrite, wait node.WriteWait) string {
-	switch {
-	case write.Sign == node.WriteRunning:
-		return fmt.Sprintf("the BMC shows a firmware write (%.200q)", write.Task)
-	case write.Sign == node.WriteScheduled:
-		return fmt.Sprintf("the BMC has scheduled a firmware write (%.200q)", write.Task)
-	case write.Sign == node.WriteUnreadable:
-		return "the BMC's tasks cannot be read, and may include a firmware write"
-	case write.Sign == node.WriteBooting && wait.Seen:
-		return "the machine boots after a firmware write, which may go on in that boot"
-	default:
-		return ""
-	}
-}
-
-// holdsStart reports whether a sign holds a start up too. A scheduled write needs the boot, and BMCs often cannot list
-// their tasks just after an outage, when all machines must start.
-func holdsStart(sign node.WriteSign, wait node.WriteWait) bool {
-	return sign == node.WriteRunning || sign == node.WriteUnreadable && wait.Seen
 }
 
 // waitWords name the command that waits, by its target.

@@ -47,8 +47,9 @@ var house = map[string]place{
 	"node/flowplan":          {0, []string{"node", "node/internal/stake", "node/gate"}, "what a request would do; it decides nothing"},
 	"node/protection":        {0, []string{"node", "node/internal/stake", "node/gate", "node/flowplan"}, "what protects a machine, in words too; it changes no record"},
 	"node/internal/belief":   {0, []string{"node", "node/gate", "node/protection"}, "what is believed about a machine's power; it writes no history and starts no operation"},
+	"node/internal/bmcwork":  {0, []string{"node", "node/internal/belief"}, "what follows from a BMC's unfinished work; it changes no record"},
 	"node/internal/rotation": {0, []string{"node"}, "how a BMC's password is changed; it sees no password"},
-	"node/rules":             {0, []string{"node", "node/internal/belief", "node/internal/rotation", "node/internal/stake", "node/gate", "node/flowplan", "node/protection"}, "the rules of a node: pure, so that they can be replayed and told as stories"},
+	"node/rules":             {0, []string{"node", "node/internal/belief", "node/internal/bmcwork", "node/internal/rotation", "node/internal/stake", "node/gate", "node/flowplan", "node/protection"}, "the rules of a node: pure, so that they can be replayed and told as stories"},
 	"inventory":              {0, []string{"node", "node/gate", "node/protection"}, "the rules of what hangs on a node; it speaks node's words"},
 	"inventory/health":       {0, []string{"node"}, "turns what BMCs show into problems over time; drivers speak its words"},
 	"httpapi/policy":         {0, nil, "who may do what: roles and projects, without HTTP or Keystone"},
@@ -299,7 +300,7 @@ var purity = struct {
 	packages, stdlib, time []string
 	why                    string
 }{
-	[]string{"node", "node/gate", "node/flowplan", "node/protection", "node/internal/belief", "node/internal/rotation", "node/rules", "inventory", "httpapi/policy", "httpapi/policy/internal/oslo"},
+	[]string{"node", "node/gate", "node/flowplan", "node/protection", "node/internal/belief", "node/internal/bmcwork", "node/internal/rotation", "node/rules", "inventory", "httpapi/policy", "httpapi/policy/internal/oslo"},
 	[]string{
 		"bytes", "cmp", "crypto/sha1", "crypto/sha256", "crypto/subtle", "encoding/base64", "encoding/binary", "encoding/hex", "errors", "fmt", "iter", "maps", "math", "math/bits", "net/netip", "reflect",
 		"regexp", "slices", "sort", "strconv", "strings", "time", "unicode", "unicode/utf8", "unique",
@@ -314,7 +315,7 @@ var nameless = struct {
 	list     string
 	why      string
 }{
-	[]string{"node", "node/flowplan", "node/protection", "node/rules", "inventory", "cluster/command", "actors", "actors/internal/*", "httpapi", "httpapi/internal/*", "inventory/wire"},
+	[]string{"node", "node/flowplan", "node/protection", "node/internal/bmcwork", "node/rules", "inventory", "cluster/command", "actors", "actors/internal/*", "httpapi", "httpapi/internal/*", "inventory/wire"},
 	"node/hardware.go",
 	"ask for what the driver can do (node.Skills): a new driver must change neither rules nor routes",
 }
