@@ -66,7 +66,7 @@ func (g *Gate) admit(raw net.Conn) net.Conn {
 		return nil
 	}
 	var out *Conn
-	if g.open >= l.Connections {
+	if len(g.conns) >= l.Connections {
 		if out = g.removeOldestLocked(); out == nil {
 			g.mu.Unlock()
 			g.refusedConns.add(refusedTotal)
@@ -74,7 +74,7 @@ func (g *Gate) admit(raw net.Conn) net.Conn {
 			return nil
 		}
 	}
-	g.open++
+	g.conns[c] = struct{}{}
 	if c.from.IsValid() {
 		g.from[c.from]++
 	}
@@ -112,7 +112,7 @@ func (g *Gate) removeLocked(c *Conn) {
 		return
 	}
 	c.closed = true
-	g.open--
+	delete(g.conns, c)
 	if c.from.IsValid() {
 		if g.from[c.from]--; g.from[c.from] == 0 {
 			delete(g.from, c.from)

@@ -25,10 +25,11 @@ type Conn struct {
 	gate *Gate
 	from netip.Addr // zero if the client is not on TCP; it then counts in the total only
 
-	held    atomic.Int64 // bytes of the budget
-	unread  atomic.Bool  // the client may still be sending an unread body
-	stalled atomic.Bool  // the client did not read a response
-	started bool         // the first bytes have been read
+	held     atomic.Int64 // bytes of the budget
+	unread   atomic.Bool  // the client may still be sending an unread body
+	stalled  atomic.Bool  // the client did not read a response
+	awaiting atomic.Int64 // when the read or write under way began, in nanoseconds after gate.made; 0 = none
+	started  bool         // the first bytes have been read
 
 	idle   *list.Element // in gate.waiting; guarded by gate.mu
 	closed bool          // guarded by gate.mu
@@ -57,7 +58,9 @@ const plainOnTLS = "This port speaks https, and was asked by http: write https:/
 
 // Read detects plain HTTP on a TLS port by the first bytes: a request starts with a letter, a TLS record does not.
 func (c *Conn) Read(p []byte) (int, error) {
+	c.awaitClient()
 	n, err := c.rw.Read(p)
+	c.clientServed()
 	if c.started || n == 0 {
 		return n, err
 	}
@@ -73,7 +76,9 @@ func (c *Conn) Read(p []byte) (int, error) {
 
 // Write records whether the client has stopped reading.
 func (c *Conn) Write(p []byte) (int, error) {
+	c.awaitClient()
 	n, err := c.rw.Write(p)
+	c.clientServed()
 	if err != nil {
 		c.stalled.Store(true)
 	}
@@ -129,7 +134,9 @@ func (*writevBody) SupportsBodyWriteTo() bool { return true }
 
 // WriteTo sends the parts to the socket, and not to fasthttp's writer, which would copy them.
 func (b *writevBody) WriteTo(io.Writer) (int64, error) {
+	b.to.awaitClient()
 	n, err := b.Buffers.WriteTo(b.to.Conn)
+	b.to.clientServed()
 	if err != nil {
 		b.to.stalled.Store(true)
 	}

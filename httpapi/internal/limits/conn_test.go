@@ -30,8 +30,8 @@ func (c countedWrites) Write(p []byte) (int, error) {
 	return c.ReadWriter.Write(p)
 }
 
-// dialGate serves a handler on loopback, and returns a connection to it.
-func dialGate(t *testing.T, handler fasthttp.RequestHandler) net.Conn {
+// dialGate serves a handler on loopback, and returns its gate and a connection to it.
+func dialGate(t *testing.T, handler fasthttp.RequestHandler) (*Gate, net.Conn) {
 	t.Helper()
 	g, err := NewGate(Limits{}, nil, slog.New(slog.DiscardHandler), handler)
 	require.NoError(t, err)
@@ -45,7 +45,7 @@ func dialGate(t *testing.T, handler fasthttp.RequestHandler) net.Conn {
 	require.NoError(t, err)
 	t.Cleanup(func() { _ = client.Close() })
 	require.NoError(t, client.SetDeadline(time.Now().Add(time.Minute)))
-	return client
+	return g, client
 }
 
 func TestPartsBypassTheWriteBufferAndKeepTheirTurn(t *testing.T) {
@@ -56,7 +56,7 @@ func TestPartsBypassTheWriteBufferAndKeepTheirTurn(t *testing.T) {
 	page := bytes.Join(parts, nil)
 
 	var copied atomic.Int64
-	client := dialGate(t, func(ctx *fasthttp.RequestCtx) {
+	_, client := dialGate(t, func(ctx *fasthttp.RequestCtx) {
 		c := ConnOf(ctx.Conn())
 		if ctx.ConnRequestNum() == 1 {
 			c.rw = countedWrites{c.rw, &copied}

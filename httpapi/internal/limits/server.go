@@ -30,6 +30,7 @@ type Gate struct {
 	http     *fasthttp.Server
 	tls      *tls.Config // nil = plain HTTP
 	log      *slog.Logger
+	made     time.Time
 	limits   atomic.Pointer[Limits]
 	slots    atomic.Pointer[slots]
 	queued   atomic.Int64 // requests that wait for a work slot
@@ -40,7 +41,7 @@ type Gate struct {
 	refusedConns, refusedRequests counters
 
 	mu        sync.Mutex // guards the fields below
-	open      int
+	conns     map[*Conn]struct{}
 	from      map[netip.Addr]int
 	waiting   list.List // of the connections that wait for a request or its header, longest first
 	listeners []*listener
@@ -51,6 +52,7 @@ type Gate struct {
 func NewGate(l Limits, tlsConfig *tls.Config, log *slog.Logger, handler fasthttp.RequestHandler) (*Gate, error) {
 	g := &Gate{
 		tls: tlsConfig, log: log, refusing: make(chan struct{}, maxRefusing), from: map[netip.Addr]int{},
+		made: time.Now(), conns: map[*Conn]struct{}{},
 		drives:       byteshare.Pool{Share: maxDrive},
 		budget:       budget{of: map[netip.Addr]int64{}},
 		refusedConns: newCounters(connectionReasons), refusedRequests: newCounters(requestReasons),
@@ -105,8 +107,12 @@ func (g *Gate) Serve(ln net.Listener) error {
 	return err
 }
 
-// Shutdown takes no new connections and waits for requests under way, at most until ctx ends.
+// Shutdown takes no new connections and waits for requests under way, at most until ctx ends. It cuts off stalled clients.
 func (g *Gate) Shutdown(ctx context.Context) (err error) {
+	ctx, cancel := context.WithCancel(ctx)
+	defer cancel()
+	go g.endStalls(ctx)
+
 	g.mu.Lock()
 	g.stopped = true
 	listeners := g.listeners // Serve closes those that come later

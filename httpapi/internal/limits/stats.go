@@ -52,7 +52,7 @@ type Stats struct {
 // Stats reads the counters. It leaves Watchers and BlindLists to the caller.
 func (g *Gate) Stats() Stats {
 	g.mu.Lock()
-	open, idle := g.open, g.waiting.Len()
+	open, idle := len(g.conns), g.waiting.Len()
 	g.mu.Unlock()
 	return Stats{
 		Connections: open, Idle: idle, HeldBytes: g.budget.total(), Working: len(g.slots.Load().all),
