@@ -38,6 +38,7 @@ func TestOpenTofu(t *testing.T) {
 		{"typos", typos},
 		{"refused image", refusedImage},
 		{"outdated plan", outdatedPlan},
+		{"old conductor", oldConductor},
 		{"tainted", tainted},
 		{"refused release", refusedRelease},
 		{"unasked machines", unaskedMachines},

@@ -12,7 +12,6 @@ import (
 
 	"ferrite/client"
 	"ferrite/internal/errcode"
-	"ferrite/node"
 )
 
 // sampleSize bounds the machines of each kind that are asked about one instance.
@@ -21,7 +20,8 @@ const sampleSize = 8
 var errUnread = errcode.Mark(errcode.InvalidRequest,
 	errors.New("the conductor cannot read the image: check its URL and its server"))
 
-var errOldConductor = errors.New("a conductor before 0.8.0 checks no URL, disk or address: upgrade the cluster")
+var errOldConductor = errcode.Mark(errcode.UnknownRoute,
+	errors.New("a conductor before 0.8.0 cannot check a deployment: upgrade the cluster"))
 
 // InconclusiveError is a check that says nothing about the arguments, for example for lack of a right.
 type InconclusiveError struct{ Cause error }
@@ -97,9 +97,6 @@ func (a *API) PrepareReplacement(ctx context.Context, next Successor, id string)
 	}
 
 	err = a.Check(ctx, next, old)
-	if errors.Is(err, errOldConductor) {
-		err = nil
-	}
 	hasNewName := next.Name != "" && next.Name != old.Name && !a.Journal.HasLeft(next.Name)
 	if err == nil && hasNewName {
 		err = a.tryName(ctx, old, next.Name)
@@ -141,26 +138,12 @@ func (a *API) checkOn(ctx context.Context, uuid string, d client.Deployment, old
 	answer, err := ask(ctx, a, func() (*client.Deployed, error) { return a.Client.CheckDeployment(ctx, uuid, old.Node.UUID, d) })
 	switch {
 	case client.CodeOf(err) == errcode.UnknownRoute:
-		return a.checkOnOldConductor(ctx, d, old)
+		return errOldConductor
 	case err == nil && answer.ImageUnread && old.Node.UUID != "":
 		return errUnread
 	default:
 		return err
 	}
-}
-
-// checkOnOldConductor uses the dry run of 0.7.0, which checks the form of a request before it looks at the node's state.
-func (a *API) checkOnOldConductor(ctx context.Context, d client.Deployment, old *Instance) error {
-	if old.Node.UUID == "" {
-		return nil
-	}
-
-	_, err := a.dryRun(ctx, old, d)
-	onlyFormChecked := old.Node.ProvisionState == node.Active // otherwise what a failed deployment has left counts too
-	if client.CodeOf(err) == errcode.UnknownImage || onlyFormChecked && blamesArguments(err) {
-		return err
-	}
-	return InconclusiveError{errOldConductor}
 }
 
 func blamesArguments(err error) bool {

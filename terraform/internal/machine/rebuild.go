@@ -39,7 +39,11 @@ func (a *API) CheckRebuild(ctx context.Context, i *Instance, r Reinstallation) (
 	if IsInstalling(i.Node.ProvisionState) {
 		return "", InconclusiveError{errors.New("it is being installed: the apply waits for that, and checks it then")}
 	}
+
 	disk, err := a.rehearseRebuild(ctx, i, &r)
+	if isRefusal(err) && errors.Is(a.checkOn(ctx, i.Node.UUID, client.Deployment{}, i), errOldConductor) {
+		return "", errOldConductor // its own refusal only names an unknown field
+	}
 	return disk, verdict(err)
 }
 
