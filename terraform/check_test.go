@@ -68,6 +68,22 @@ func typos(t *testing.T, d *demo) {
 	f.run(0, "destroy", "-auto-approve", "-refresh=false")
 }
 
+// refusedRebuild gets the advice to skip the check only where the apply could then succeed.
+func refusedRebuild(t *testing.T, d *demo) {
+	f := newFolder(t, d.urls[0], web)
+	f.apply()
+
+	f.write(with("rebuild = true", `root_disk = "nothing"`))
+	refusal := oneLine(f.run(1, "plan"))
+	assert.Contains(t, refusal, "no disk matches")
+	assert.NotContains(t, refusal, "allow_unchecked")
+
+	f.write(with("rebuild = true", `image = "tinny"`))
+	assert.Contains(t, f.run(1, "plan"), "allow_unchecked")
+	f.write(web)
+	f.destroy()
+}
+
 // refusedImage moves an instance to new images whose content is sound, but whose names the conductor refuses.
 func refusedImage(t *testing.T, d *demo) {
 	config := func(name, url string) string {

@@ -36,6 +36,7 @@ func TestOpenTofu(t *testing.T) {
 		{"killed and changed", killedAndChanged},
 		{"killed without the folder", killedWithoutTheFolder},
 		{"typos", typos},
+		{"refused rebuild", refusedRebuild},
 		{"refused image", refusedImage},
 		{"outdated plan", outdatedPlan},
 		{"old conductor", oldConductor},

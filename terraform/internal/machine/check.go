@@ -17,7 +17,8 @@ import (
 // sampleSize bounds the machines of each kind that are asked about one instance.
 const sampleSize = 8
 
-var errUnread = errcode.Mark(errcode.InvalidRequest,
+// ErrUnread is the refusal of an image that only the machines may be able to reach.
+var ErrUnread = errcode.Mark(errcode.InvalidRequest,
 	errors.New("the conductor cannot read the image: check its URL and its server"))
 
 var errOldConductor = errcode.Mark(errcode.UnknownRoute,
@@ -140,7 +141,7 @@ func (a *API) checkOn(ctx context.Context, uuid string, d client.Deployment, old
 	case client.CodeOf(err) == errcode.UnknownRoute:
 		return errOldConductor
 	case err == nil && answer.ImageUnread && old.Node.UUID != "":
-		return errUnread
+		return ErrUnread
 	default:
 		return err
 	}

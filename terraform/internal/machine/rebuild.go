@@ -132,7 +132,7 @@ func (a *API) rehearseRebuild(ctx context.Context, i *Instance, r *Reinstallatio
 		disk = r.FormerDisk
 	}
 	if i.Answer.ImageUnread && !r.AllowUnread {
-		return disk, errUnread
+		return disk, ErrUnread
 	}
 	return disk, nil
 }

@@ -15,12 +15,16 @@ import (
 	"github.com/hashicorp/terraform-plugin-framework/resource"
 
 	"ferrite/client"
+	"ferrite/internal/errcode"
 	"ferrite/node"
 	"ferrite/terraform/internal/machine"
 )
 
-// waysAround mentions a destroy, because that begins with an ordinary plan, which a provider cannot tell from others.
-const waysAround = "If it will work in the apply, set allow_unchecked = true. To destroy without this check, add -refresh=false."
+const (
+	// wayToDestroy is needed because a destroy begins with an ordinary plan, which a provider cannot tell from others.
+	wayToDestroy = "To destroy without this check, add -refresh=false."
+	waysAround   = "If it will work in the apply, set allow_unchecked = true. " + wayToDestroy
+)
 
 // knownDeployment returns what a plan can check of a deployment. Without its image or its installer, that is nothing.
 func (k instances) knownDeployment(a arguments) (d client.Deployment, ok bool) {
@@ -82,7 +86,14 @@ func (k instances) checkRebuild(ctx context.Context, old, next *instanceModel, i
 	if err != nil && len(next.changesFrom(old.arguments)) == 0 { // the file has not asked for it, and an error would stop all plans
 		err = machine.InconclusiveError{Cause: err}
 	}
-	reportCheck(err, next, diags)
+
+	// The apply repeats the check, so skipping it helps only with an image or an address that is there by then.
+	advice := wayToDestroy
+	lacksImage := errors.Is(err, machine.ErrUnread) || client.CodeOf(err) == errcode.UnknownImage
+	if lacksImage || !next.IP.Equal(old.IP) {
+		advice = waysAround
+	}
+	reportCheck(err, advice, next, diags)
 	return disk
 }
 
@@ -118,13 +129,13 @@ func (k instances) isRespelled(ctx context.Context, old, next *instanceModel, i 
 	return k.site.api.HasArguments(ctx, i, r)
 }
 
-func reportCheck(err error, next *instanceModel, diags *diag.Diagnostics) {
+func reportCheck(err error, advice string, next *instanceModel, diags *diag.Diagnostics) {
 	_, inconclusive := errors.AsType[machine.InconclusiveError](err)
 	switch {
 	case err == nil:
 	case inconclusive || next.AllowUnchecked.ValueBool():
 		diags.AddWarning("The plan cannot confirm that "+cmp.Or(next.Name.ValueString(), "an instance")+" can be installed", err.Error())
 	default:
-		failed(diags, fmt.Errorf("%w\n\n%s", err, waysAround))
+		failed(diags, fmt.Errorf("%w\n\n%s", err, advice))
 	}
 }

@@ -117,7 +117,7 @@ func (k instances) planCreation(ctx context.Context, next *instanceModel, r *res
 			err = machine.InconclusiveError{Cause: err}
 		}
 	}
-	reportCheck(err, next, &r.Diagnostics)
+	reportCheck(err, waysAround, next, &r.Diagnostics)
 }
 
 func (k instances) planChange(ctx context.Context, old, next *instanceModel, r *resource.ModifyPlanResponse) {
@@ -164,7 +164,7 @@ func (k instances) planReplacement(ctx context.Context, old, next *instanceModel
 	// planCreation has the last word, because only it gets the arguments that ignore_changes hides.
 	warnOfErasure(old, &r.Diagnostics)
 	var trial diag.Diagnostics
-	reportCheck(k.checkCreation(ctx, next, i, r), next, &trial)
+	reportCheck(k.checkCreation(ctx, next, i, r), waysAround, next, &trial)
 	r.Diagnostics.Append(trial.Warnings()...)
 }
 
