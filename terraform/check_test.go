@@ -228,6 +228,19 @@ func refusedRelease(t *testing.T, d *demo) {
 	f.destroy()
 }
 
+// onlyAvailable replaces an instance on the only machine of its selector, which does not match while it is in use or being cleaned.
+func onlyAvailable(t *testing.T, d *demo) {
+	const selector = `selector = "r01n02 state=available instance_uuid=\"\""`
+	f := newFolder(t, d.urls[0], with(selector, "wait_for_cleaning = false"))
+	f.apply()
+	before := d.machine(t, "r01n02", "")
+
+	f.write(with(selector, `hostname = "new"`))
+	f.apply()
+	assert.Greater(t, d.machine(t, "r01n02", "").images(), before.images())
+	f.destroy()
+}
+
 // unaskedMachines names a disk of the last machine of a rack, which no check reaches.
 func unaskedMachines(t *testing.T, d *demo) {
 	rack := d.nodes(t, "r01*")

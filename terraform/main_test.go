@@ -42,6 +42,7 @@ func TestOpenTofu(t *testing.T) {
 		{"old conductor", oldConductor},
 		{"tainted", tainted},
 		{"refused release", refusedRelease},
+		{"only available", onlyAvailable},
 		{"unasked machines", unaskedMachines},
 		{"leftovers", leftovers},
 		{"import from Ironic", importFromIronic},

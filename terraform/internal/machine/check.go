@@ -47,14 +47,16 @@ func (a *API) Check(ctx context.Context, next Successor, old *Instance) error {
 		}
 	}
 
+	selector := next.Selector
 	kinds := []string{free, ""} // the same apply may release any machine
 	if replaces {
+		selector = onceReleased(selector)
 		kinds = []string{usable + " instance_uuid=" + old.ID, soonFree, free}
 	}
 
 	var refusal error
 	for _, kind := range kinds {
-		nodes, err := a.someNodes(ctx, next.Selector+kind, sampleSize)
+		nodes, err := a.someNodes(ctx, selector+kind, sampleSize)
 		if err != nil {
 			return err
 		}

@@ -6,6 +6,7 @@ package machine
 import (
 	"context"
 	"fmt"
+	"strings"
 
 	"github.com/google/uuid"
 
@@ -20,11 +21,20 @@ const (
 	soonFree = usable + ` state=deleting,cleaning,"clean wait" target_provision_state=available`
 )
 
+// onceReleased leaves out the terms of a selector that every free machine meets, so that it also finds those that will be free.
+func onceReleased(selector string) string {
+	padded := " " + selector + " "
+	for _, term := range []string{"state=available", "provision_state=available", `instance_uuid=""`} {
+		padded = strings.ReplaceAll(padded, " "+term+" ", " ")
+	}
+	return strings.TrimSpace(padded)
+}
+
 // Reserve gives a named instance a free machine, or the one that a killed run has reserved for it. If there is none,
 // it waits for those that are being cleaned.
 func (a *API) Reserve(ctx context.Context, i *Instance, selector string) error {
 	return poll(ctx, func() (bool, error) {
-		coming, err := a.someNodes(ctx, selector+soonFree, 1)
+		coming, err := a.someNodes(ctx, onceReleased(selector)+soonFree, 1)
 		if err != nil {
 			return false, err
 		}
