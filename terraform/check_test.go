@@ -98,11 +98,13 @@ func refusedImage(t *testing.T, d *demo) {
 	f.apply()
 	before := d.machine(t, "r01n02", "")
 
-	for name, code := range map[string]string{"os 2": "invalid_request", "tiny": "already_exists"} {
-		f.write(config(name, d.image.URL+"?2"))
-		assert.Contains(t, f.run(1, "apply", "-auto-approve"), "Error: "+code)
-		require.Equal(t, before, d.machine(t, "r01n02", ""), name)
-	}
+	f.write(config("os 2", d.image.URL+"?2"))
+	assert.Contains(t, f.run(1, "plan"), "Error: invalid_request")
+
+	f.write(config("tiny", d.image.URL+"?2"))
+	assert.Contains(t, f.changes(), "Another image is named tiny")
+	assert.Contains(t, f.run(1, "apply", "-auto-approve"), "Error: already_exists")
+	require.Equal(t, before, d.machine(t, "r01n02", ""))
 
 	f.write(config("os-2", d.image.URL+"?2"))
 	f.apply()
@@ -110,7 +112,8 @@ func refusedImage(t *testing.T, d *demo) {
 
 	// An image that keeps its name is no obstacle to itself.
 	f.write(config("os-2", d.image.URL+"?3"))
-	f.run(0, "apply", "-auto-approve", "-replace=ferrite_image.os", "-replace=ferrite_instance.web")
+	applied := f.run(0, "apply", "-auto-approve", "-replace=ferrite_image.os", "-replace=ferrite_instance.web")
+	assert.NotContains(t, applied, "Another image")
 	f.destroy()
 }
 

@@ -15,6 +15,7 @@ import (
 
 	"ferrite/internal/diskimage"
 	"ferrite/internal/errcode"
+	"ferrite/internal/imagename"
 	"ferrite/internal/redact"
 	"ferrite/node"
 )
@@ -30,13 +31,10 @@ type Image struct {
 
 const maxURL = 2048
 
-var (
-	imageName = regexp.MustCompile(`^[A-Za-z0-9][\w.-]{0,62}$`)
-	userName  = regexp.MustCompile(`^\w[\w.-]{0,31}$`) // it is shown in a command that users paste into a shell
-)
+var userName = regexp.MustCompile(`^\w[\w.-]{0,31}$`) // it is shown in a command that users paste into a shell
 
 // IsImageName reports whether a text can be the name of an image. No URL can.
-func IsImageName(text string) bool { return imageName.MatchString(text) }
+func IsImageName(text string) bool { return imagename.Check(text) == nil }
 
 // UnknownImage is the error for a name that the catalog does not have.
 func UnknownImage(name string) error {
@@ -66,7 +64,7 @@ func (i Image) CheckNamed() error {
 func (i Image) CheckPublic() error {
 	switch {
 	case !IsImageName(i.Name):
-		return errors.New(`the image's name is invalid: wanted up to 63 letters, digits, ".", "-" and "_", like debian-13`)
+		return imagename.Check(i.Name)
 	case len(i.URL) > maxURL:
 		return fmt.Errorf("the URL has %d bytes: wanted at most %d", len(i.URL), maxURL)
 	case redact.HasURLSecret(i.URL):

@@ -19,6 +19,8 @@ import (
 	"github.com/hashicorp/terraform-plugin-framework/types"
 
 	"ferrite/client"
+	"ferrite/internal/errcode"
+	"ferrite/internal/imagename"
 )
 
 // images is the resource ferrite_image.
@@ -53,7 +55,7 @@ func (images) Schema(ctx context.Context, _ resource.SchemaRequest, r *resource.
 	r.Schema.Blocks = map[string]schema.Block{"timeouts": timeouts.BlockAll(ctx)}
 }
 
-// ModifyPlan notes the image for the checks of the instances that depend on it, which are planned later.
+// ModifyPlan checks the name, and notes the image for the checks of the instances that depend on it, which are planned later.
 func (k images) ModifyPlan(ctx context.Context, q resource.ModifyPlanRequest, r *resource.ModifyPlanResponse) {
 	if q.Plan.Raw.IsNull() || q.Plan.Raw.Equal(q.State.Raw) {
 		return
@@ -71,6 +73,49 @@ func (k images) ModifyPlan(ctx context.Context, q resource.ModifyPlanRequest, r 
 		m, _ = load[imageModel](ctx, q.Plan, &r.Diagnostics)
 	}
 	k.site.plannedImages.Store(name.ValueString(), client.Image(m.imageArguments))
+
+	if err := imagename.Check(name.ValueString()); err != nil && !name.IsUnknown() {
+		failed(&r.Diagnostics, errcode.Mark(errcode.InvalidRequest, err))
+	}
+	k.warnIfTaken(ctx, m, &r.Diagnostics)
+}
+
+// warnIfTaken does not fail the plan, because the same apply may free the name.
+func (k images) warnIfTaken(ctx context.Context, m imageModel, diags *diag.Diagnostics) {
+	if k.site.newImage(m.Name) == nil {
+		return
+	}
+
+	stored, _ := k.find(ctx, m) // the apply checks the name in any case
+	if stored != nil && *stored != m.imageArguments {
+		diags.AddWarning("Another image is named "+m.Name,
+			"The apply fails unless it frees that name first. Import that image if it is yours, or choose another name.")
+	}
+}
+
+// find returns the stored image with a model's name, or nil. An equal checksum keeps the model's spelling.
+func (k images) find(ctx context.Context, m imageModel) (*imageArguments, error) {
+	ctx, cancel := k.site.within(ctx, m.Timeouts.Read)
+	defer cancel()
+
+	var list *client.ImageList
+	err := k.site.api.Retry(ctx, func() (err error) {
+		list, err = k.site.api.Client.Images(ctx)
+		return err
+	})
+	if err != nil {
+		return nil, err
+	}
+
+	at := slices.IndexFunc(list.Images, func(i client.ListedImage) bool { return i.Name == m.Name })
+	if at < 0 {
+		return nil, nil
+	}
+	found := imageArguments(list.Images[at].Image)
+	if strings.EqualFold(found.Checksum, m.Checksum) {
+		found.Checksum = m.Checksum
+	}
+	return &found, nil
 }
 
 // newImage returns the image with a name if this plan creates it, or else nil.
@@ -110,28 +155,16 @@ func (k images) store(ctx context.Context, plan source, replace bool, diags *dia
 
 func (k images) Read(ctx context.Context, q resource.ReadRequest, r *resource.ReadResponse) {
 	m, ok := load[imageModel](ctx, q.State, &r.Diagnostics)
-	ctx, cancel := k.site.within(ctx, m.Timeouts.Read)
-	defer cancel()
-
-	var list *client.ImageList
-	err := k.site.api.Retry(ctx, func() (err error) {
-		list, err = k.site.api.Client.Images(ctx)
-		return err
-	})
+	found, err := k.find(ctx, m)
 	if !ok || failed(&r.Diagnostics, err) {
 		return
 	}
 
-	at := slices.IndexFunc(list.Images, func(i client.ListedImage) bool { return i.Name == m.Name })
-	if at < 0 {
+	if found == nil {
 		r.State.RemoveResource(ctx)
 		return
 	}
-	found := imageArguments(list.Images[at].Image)
-	if strings.EqualFold(found.Checksum, m.Checksum) {
-		found.Checksum = m.Checksum
-	}
-	m.imageArguments = found
+	m.imageArguments = *found
 	r.Diagnostics.Append(r.State.Set(ctx, m)...)
 }
 
