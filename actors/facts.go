@@ -33,8 +33,7 @@ func (f viewpoint) facts(n *node.Node, m node.Msg) node.Facts {
 	x.Shared = f.cfg.Machines.Shared(n)
 	x.BootServers = f.bootServers(n)
 	x.Unconfirmed = f.unconfirmed(n, x.Trust)
-	x.NoGaveUpNote = f.cfg.HasFeature != nil && !f.cfg.HasFeature(clusterversion.GaveUpNotes)
-	x.KeepsAddresses = f.cfg.HasFeature == nil || f.cfg.HasFeature(clusterversion.FormerAddresses)
+	x.KeepsAddresses = true // every version that is served allows it
 	x.NotesParents = f.cfg.HasFeature == nil || f.cfg.HasFeature(clusterversion.OffWithParent)
 	x.NotesPasswords = f.cfg.HasFeature == nil || f.cfg.HasFeature(clusterversion.BMCPasswords)
 	if x.Shared == "" {

@@ -40,7 +40,7 @@ type Member struct {
 
 	Drivers    string `json:"dr,omitempty"` // the enabled ones, as encoded by Drivers.Encode
 	FlowParts  string `json:"p,omitempty"`  // digest of the parts that its drivers add to flows; "" = none
-	Marks      uint8  `json:"mk,omitempty"` // which kinds of settings it applies; 0 = it does not say
+	Marks      uint8  `json:"mk,omitempty"` // which kinds of settings it applies
 	Outdated   bool   `json:"-"`            // it runs a release before the previous one; observed, not self-reported
 	Incomplete bool   `json:"-"`            // its letter has not arrived, so the fields that may wait there are unknown
 }

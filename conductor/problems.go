@@ -12,7 +12,6 @@ import (
 	"ferrite/actors"
 	"ferrite/bmc"
 	"ferrite/fleet/problems"
-	"ferrite/internal/clusterversion"
 	"ferrite/inventory/health"
 	"ferrite/node"
 )
@@ -58,7 +57,7 @@ func (c *Conductor) watchHealth(context.Context) error {
 	w.Visits, w.Place = &c.visits, c.placeOf
 	w.Intruders = c.sharedBMCs.Intruders
 	w.MissingPort = c.sharedBMCs.MissingPort
-	w.ListsConsoles = func() bool { return versions{c}.Has(clusterversion.ConsoleProblems) }
+	w.ListsConsoles = func() bool { return true }
 	w.Examiner = func(n *node.Node) bmc.Examiner {
 		if d := c.drivers[n.Interfaces["power"]]; d != nil {
 			return d.Examiner

@@ -37,15 +37,6 @@ type Feature struct {
 	Needs Version
 }
 
-// GaveUpNotes stores which errors are the power sync's own. A member of 0.7.0 would not show a wait for firmware beside one.
-var GaveUpNotes = Feature{Name: "clearing the error of a power failure without a delay", Needs: V6}
-
-// ConsoleProblems stores a problem for a console that stays down. A member of 0.7.0 would never end it.
-var ConsoleProblems = Feature{Name: "listing a console that stays down as a problem", Needs: V6}
-
-// FormerAddresses stores the addresses of an instance whose teardown has failed. A member of 0.7.0 would never free them.
-var FormerAddresses = Feature{Name: "keeping an address taken after a failed teardown", Needs: V6}
-
 // JobPace stores optional fields in a job's record. A member of 0.8.0 would ignore them, and run the job at another pace.
 var JobPace = Feature{Name: "letting jobs choose their pace by their work", Needs: V7}
 

@@ -17,9 +17,6 @@ import (
 // A setting that an earlier release ignored applies only where the data folder has its mark (ADR 77). A new site has
 // all marks, a new member takes those of its cluster, and a restored folder has those of its backup.
 
-// announced is set in the marks that a member gossips, because 0.7.0 takes a member without any for one of 0.6.0.
-const announced = 1 << 7
-
 // ErrClusterWaits says that a new member must start again, with the settings of LoadAsMember.
 var ErrClusterWaits = errors.New("the other conductors have not confirmed all settings, so these wait here too")
 
@@ -74,7 +71,7 @@ func NoteNewFolder(s *config.Config) error {
 }
 
 // Announcement returns what a member gossips of its marks.
-func Announcement(s *config.Config) uint8 { return uint8(marksAfter(s)) | announced }
+func Announcement(s *config.Config) uint8 { return uint8(marksAfter(s)) }
 
 // Enter gives a member's new data folder the marks that all its peers announce. It returns ErrClusterWaits if s applies
 // a setting that must then wait. The sign-in does not depend on the peers.

@@ -75,8 +75,8 @@ func TestANewMemberDoesWithoutABrokenFileOnlyIfItsClusterMay(t *testing.T) {
 		starts bool
 	}{
 		"the first founder":     {nil, false},
-		"all files apply there": {[]uint8{announced | uint8(datadir.AllMarks)}, false},
-		"files wait there":      {[]uint8{announced}, true},
+		"all files apply there": {[]uint8{uint8(datadir.AllMarks)}, false},
+		"files wait there":      {[]uint8{0}, true},
 	} {
 		f := newSiteFolder(t, "[DEFAULT]\n")
 		f.write("ironic.conf.d/a.conf", "[conductor]\nsync_power_state_interval = often")
