@@ -29,7 +29,7 @@ import (
 
 // startDropbear serves a console that answers in capitals until it reads "quit". It returns its new host key.
 // Its one account exists only through nss_wrapper.
-func startDropbear(t *testing.T, port int, password string) (_ *launch.Process, hostKey string) {
+func startDropbear(t *testing.T, port int, keyType, password string) (_ *launch.Process, hostKey string) {
 	dir := t.TempDir()
 	hash, err := bcrypt.GenerateFromPassword([]byte(password), bcrypt.MinCost)
 	require.NoError(t, err)
@@ -37,7 +37,7 @@ func startDropbear(t *testing.T, port int, password string) (_ *launch.Process, 
 	require.NoError(t, os.WriteFile(filepath.Join(dir, "passwd"), account, 0o600))
 
 	key := filepath.Join(dir, "key")
-	made, err := exec.Command("dropbearkey", "-t", "ecdsa", "-f", key).CombinedOutput()
+	made, err := exec.Command("dropbearkey", "-t", keyType, "-f", key).CombinedOutput()
 	require.NoError(t, err, "if it is missing: apt-get install dropbear-bin libnss-wrapper")
 
 	cmd := exec.Command("/usr/sbin/dropbear", "-F", "-E", "-j", "-k", "-r", key, "-P", filepath.Join(dir, "pid"),
@@ -68,7 +68,7 @@ func redfishWithConsole(t *testing.T, port int) string {
 func TestDropbear(t *testing.T) {
 	t.Parallel()
 	port, password := freePort(t, "tcp"), rand.Text()
-	server, _ := startDropbear(t, port, password)
+	server, _ := startDropbear(t, port, "ed25519", password) // 2022.83 offers RSA without such a key
 	y := newEnsemble(t, 3, "--enabled-console-interfaces", "no-console,redfish-ssh")
 	received := y.listen()
 
@@ -99,7 +99,7 @@ func TestDropbear(t *testing.T) {
 	server.Signal(syscall.SIGTERM) // its sessions are processes of their own
 	command(t, "console", "n1", "--send", "quit", "--yes", "--api", api)
 	testwait.Until(t, "dropbear to end", func() bool { return !server.Runs() })
-	server, hostKey := startDropbear(t, port, password)
+	server, hostKey := startDropbear(t, port, "ecdsa", password)
 	testwait.Until(t, "the advice", func() bool {
 		_, doc, _ := y.ask("GET", "/v1/nodes/n1", nil)
 		return strings.Contains(fmt.Sprint(doc["last_error"]), "ferrite node accept n1 --host-key "+hostKey)

@@ -69,7 +69,7 @@ func openSSH(m *machine, p bmc.Permit, sink bmc.LineSink, force bool) (bmc.Line,
 		return nil, err
 	}
 
-	// An update may add a key of a type that the library prefers, so the remembered one is sought among the others.
+	// An update may add a key of a type that is preferred, so the remembered one is sought among the others.
 	var tried sshline.KeyTypes
 	var changed error
 	for range maxHostKeys {

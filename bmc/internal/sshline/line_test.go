@@ -10,6 +10,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"slices"
 	"strings"
 	"sync"
 	"sync/atomic"
@@ -254,4 +255,14 @@ func TestNobodyTypesBesideAQuitKeyThatIsNotUnderstood(t *testing.T) {
 		assert.Zero(t, l.Write([]byte("x")))
 		time.Sleep(2 * time.Minute)
 	})
+}
+
+func TestHostKeysAreAskedForInAnOrderThatDropbearTakes(t *testing.T) {
+	const readByOldDropbear = 20
+	asked := KeyTypes{}.others()
+	require.Contains(t, asked, ssh.KeyAlgoED25519)
+
+	beforeRSA := asked[:slices.Index(asked, ssh.KeyAlgoRSASHA256)]
+	assert.Contains(t, beforeRSA, ssh.KeyAlgoED25519)
+	assert.Contains(t, asked[:min(len(asked), readByOldDropbear)], ssh.KeyAlgoRSA)
 }

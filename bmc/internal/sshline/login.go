@@ -32,17 +32,20 @@ var (
 // KeyTypes are the types of host key that a server has shown. It shows one key on each connection.
 type KeyTypes []string
 
-// others returns the algorithms of all other types; nil = those that the library prefers.
-// RSA comes after the curves, because dropbear 2022.83 offers it without having such a key, and then hangs up.
-func (shown KeyTypes) others() []string {
-	if len(shown) == 0 {
-		return nil
+// others returns the algorithms of all other types. RSA comes after the curves, because dropbear 2022.83 offers it without
+// having such a key, and then hangs up. It comes before the rare types, because older versions read only 20 names.
+func (shown KeyTypes) others() (algorithms []string) {
+	usual := []string{
+		ssh.KeyAlgoECDSA256, ssh.KeyAlgoECDSA384, ssh.KeyAlgoECDSA521, ssh.KeyAlgoED25519,
+		ssh.KeyAlgoRSASHA256, ssh.KeyAlgoRSASHA512, ssh.KeyAlgoRSA,
 	}
-
 	toType := strings.NewReplacer(ssh.KeyAlgoRSASHA256, ssh.KeyAlgoRSA, ssh.KeyAlgoRSASHA512, ssh.KeyAlgoRSA)
-	curves := []string{ssh.KeyAlgoECDSA256, ssh.KeyAlgoECDSA384, ssh.KeyAlgoECDSA521, ssh.KeyAlgoED25519}
-	all := slices.Concat(curves, ssh.SupportedAlgorithms().HostKeys, ssh.InsecureAlgorithms().HostKeys)
-	return slices.DeleteFunc(all, func(algorithm string) bool { return slices.Contains(shown, toType.Replace(algorithm)) })
+	for _, name := range slices.Concat(usual, ssh.SupportedAlgorithms().HostKeys, ssh.InsecureAlgorithms().HostKeys) {
+		if !slices.Contains(shown, toType.Replace(name)) && !slices.Contains(algorithms, name) {
+			algorithms = append(algorithms, name)
+		}
+	}
+	return algorithms
 }
 
 // keyExchanges puts the library's defaults first, because the other secure ones are slow on a BMC.
