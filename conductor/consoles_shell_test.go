@@ -139,3 +139,39 @@ func TestSSHConsoleThatStaysDownIsAProblem(t *testing.T) {
 		require.NotContains(t, problems(), "console/down")
 	})
 }
+
+func TestSSHConsoleThatKeepsEndingIsAProblem(t *testing.T) { // N4
+	onSSHRig(t, "hpe", func(t *testing.T, r *sshRig) {
+		problems := func() string {
+			report, err := r.Problems(r.ctx, client.ProblemQuery{Limit: 1})
+			require.NoError(t, err)
+			return fmt.Sprint(report.Causes)
+		}
+		lastError := func() string { return r.await("n1", func(*client.Node) bool { return true }).LastError }
+		endLineFor := func(span time.Duration) {
+			for range span / (5 * time.Second) {
+				r.machine.Print("\r\n</>hpiLO-> ")
+				time.Sleep(5 * time.Second)
+			}
+			r.consoleUser = r.as("ann") // with a new deadline
+		}
+		require.NoError(t, r.SetProvision(r.ctx, "n1", "manage"))
+		r.await("n1", func(n *client.Node) bool { return n.ProvisionState == "manageable" })
+		r.enable("n1")
+		r.cfg.Health.Interval = 15 * time.Minute
+		r.restart(time.Minute)
+
+		endLineFor(10 * time.Second)
+		require.Empty(t, lastError())
+
+		endLineFor(6 * time.Minute)
+		require.Contains(t, lastError(), "keeps ending")
+		require.Contains(t, problems(), "console/down")
+
+		time.Sleep(3 * time.Minute)
+		r.consoleUser = r.as("ann")
+		require.Empty(t, lastError())
+		require.NotContains(t, problems(), "console/down")
+		require.NoError(t, r.TypeOnConsole(r.ctx, "n1", "x"))
+	})
+}

@@ -4,6 +4,7 @@
 package console
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -19,6 +20,8 @@ const (
 	minBackoff = time.Second
 	maxBackoff = time.Minute
 	stableLine = 30 * time.Second // a line that was open for this long is reopened without back-off
+
+	maxShortLines = 5 // in a row; the next opening then counts as failed until its line is stable
 
 	contestTime = 10 * time.Minute // a line that was taken back, and is lost again this soon, may be wanted by a person
 )
@@ -45,6 +48,7 @@ func (s *Service) Track(n *node.Node, claim string) {
 		h.mark("the node's owner or BMC has changed")
 	}
 	h.claim = claim
+	h.listedDown = n.ConsoleError != ""
 }
 
 // Release closes a node's line and hub. Its viewers look for the next owner.
@@ -82,7 +86,22 @@ func (s *Service) Due(uuid string) bool {
 	return due
 }
 
-func (h *hub) due(now time.Time) bool { return h.sink == nil && !now.Before(h.retryAt) }
+// due is also true for an open line that has become stable, because only an opening ends the error in the node's record.
+func (h *hub) due(now time.Time) bool {
+	recovered := h.listedDown && h.shortLines >= maxShortLines && h.isStable()
+	return (h.sink == nil || recovered) && !now.Before(h.retryAt)
+}
+
+// isStable needs h.mu.
+func (h *hub) isStable() bool { return h.line != nil && time.Since(h.opened) > stableLine }
+
+// flapping returns an error if the line is likely to end like those before it. It needs h.mu.
+func (h *hub) flapping() error {
+	if h.shortLines < maxShortLines || h.isStable() {
+		return nil
+	}
+	return fmt.Errorf("the line keeps ending within %s of its opening: the console's log says why", stableLine)
+}
 
 // Open opens the line of a tracked node under a permit (S14).
 func (s *Service) Open(ctx context.Context, n *node.Node, serial bmc.Serial, p bmc.Permit) (err error) {
@@ -98,8 +117,9 @@ func (s *Service) Open(ctx context.Context, n *node.Node, serial bmc.Serial, p b
 	k := &sink{h: h}
 	h.mu.Lock()
 	if h.closed || h.line != nil {
-		h.mu.Unlock()
-		return nil
+		defer h.mu.Unlock()
+		h.retryAt = time.Now().Add(stableLine) // an operation may keep the record from changing for long
+		return h.flapping()
 	}
 	force := h.force
 	h.sink = k
@@ -107,7 +127,7 @@ func (s *Service) Open(ctx context.Context, n *node.Node, serial bmc.Serial, p b
 
 	var line bmc.Line
 	err = errors.New("the driver failed") // stays if it panics
-	defer func() { h.settle(k, line, err) }()
+	defer func() { err = h.settle(k, line, err) }()
 	line, err = serial.OpenLine(ctx, n, p, k, force)
 	if err != nil && ctx.Err() != nil {
 		err = context.Cause(ctx)
@@ -115,8 +135,8 @@ func (s *Service) Open(ctx context.Context, n *node.Node, serial bmc.Serial, p b
 	return err
 }
 
-// settle takes the outcome of an opening.
-func (h *hub) settle(k *sink, line bmc.Line, err error) {
+// settle takes the outcome of an opening, and returns that for the node's record.
+func (h *hub) settle(k *sink, line bmc.Line, err error) error {
 	h.mu.Lock()
 	defer h.mu.Unlock()
 	switch {
@@ -137,6 +157,7 @@ func (h *hub) settle(k *sink, line bmc.Line, err error) {
 			h.setState(stream.Open, "")
 		}
 	}
+	return cmp.Or(err, h.flapping())
 }
 
 // clock formats a time for a marker, with the date unless it is recent.
@@ -156,8 +177,8 @@ func (h *hub) drop(state stream.State, reason string) {
 			since = h.lastOutput
 		}
 		h.gap = "the line is back; output between " + clock(since)
-		if time.Since(h.opened) > stableLine {
-			h.backoff = 0
+		if h.isStable() {
+			h.backoff, h.shortLines = 0, 0
 		}
 	}
 	h.line, h.sink = nil, nil
@@ -225,6 +246,7 @@ func (k *sink) Event(e bmc.LineEvent) {
 		h.takesBack = e.MayLinger && !isContested
 		h.force = h.force || h.takesBack
 		h.s.losses.Add(1)
+		h.shortLines++ // drop forgets that of a stable line
 		h.mark("the line is down: %s", text)
 		h.drop(stream.Down, e.Reason)
 	default:
