@@ -120,3 +120,14 @@ func TestAnIPv6AddressInBracketsIsNoRange(t *testing.T) {
 	assert.Equal(t, "https://[2001:db8::1]:8443", records[0].Values["bmc"])
 	assert.Equal(t, "https://[2001:db8::2]", records[1].Values["bmc"])
 }
+
+func TestAnEnrollmentNamesTheNodeWithTheHostByAnotherProtocol(t *testing.T) { // I6
+	machines, err := planFile(t, "f.csv", "name,driver,bmc,bmc_port\n"+
+		"again,redfish,https://192.0.2.9,\nneighbour,ipmi,192.0.2.9,6231\nother,redfish,https://192.0.2.10,\nold,ipmi,192.0.2.9,\n")
+	require.NoError(t, err)
+
+	warnings := Warnings(machines)
+	require.Len(t, warnings, 1)
+	assert.Contains(t, warnings[0], "node old has the host 192.0.2.9 in its ipmi_address")
+	assert.NotEmpty(t, machines[0].Warnings)
+}

@@ -55,6 +55,7 @@ type Machine struct {
 	file                    *input
 	power                   string // its interface
 	endpoint                string // host and port of the BMC
+	host, protocol          string // of the BMC, as node.Drivers.HostOf and SourceOf give them
 	maintenance             string // the reason
 	lacksBMC, lacksPassword bool
 	outlets                 outlets.Place
@@ -130,6 +131,7 @@ func newMachine(r Record, defaults map[string]any, drivers node.Catalog) (*Machi
 	m.Name, m.BMC = cmp.Or(n.Name, n.UUID), drivers.MachineOf(probe)
 	m.outlets = outlets.Of(drivers.Drivers, probe)
 	m.power, m.endpoint = probe.Interfaces["power"], drivers.Endpoint(probe)
+	m.host, m.protocol = drivers.HostOf(probe), drivers.SourceOf(probe)
 	if reach.Address != "" {
 		err = m.readLogin(r, row, probe, drivers)
 	}

@@ -133,6 +133,7 @@ func Plan(records []Record, defaults map[string]any, enrolled []Enrolled, driver
 		m.Ports, machines = missing, append(machines, m)
 	}
 	checkAddresses(machines, enrolled, drivers, &found)
+	warnOfOtherProtocols(machines, enrolled, drivers)
 	return machines, found.err()
 }
 

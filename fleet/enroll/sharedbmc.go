@@ -4,6 +4,7 @@
 package enroll
 
 import (
+	"fmt"
 	"maps"
 	"slices"
 
@@ -59,4 +60,30 @@ func SharedAfter(enrolled []Enrolled, names []string, info map[string]any, drive
 		}
 	}
 	return groups
+}
+
+// warnOfOtherProtocols names an enrolled node that reaches the host of a new machine's BMC in another way. That is no error,
+// because one host may serve several machines.
+func warnOfOtherProtocols(machines []*Machine, enrolled []Enrolled, drivers node.Catalog) {
+	labels := map[string]map[string]string{} // by protocol and host
+	for i := range enrolled {
+		n := enrolled[i].probe()
+		protocol, host := drivers.SourceOf(n), drivers.HostOf(n)
+		if host == "" {
+			continue
+		}
+		if labels[protocol] == nil {
+			labels[protocol] = map[string]string{}
+		}
+		labels[protocol][host] = enrolled[i].label()
+	}
+
+	for _, protocol := range slices.Sorted(maps.Keys(labels)) {
+		for _, m := range machines {
+			if other := labels[protocol][m.host]; other != "" && m.UUID == "" && m.protocol != protocol {
+				m.Warnings = append(m.Warnings, fmt.Sprintf("node %s has the host %s in its %s: "+
+					"if that is the same machine, keep that node, and delete the new one instead of adopting it", other, m.host, protocol))
+			}
+		}
+	}
 }
