@@ -6,13 +6,17 @@ package test
 import (
 	"context"
 	"fmt"
+	"net/http"
+	"net/http/httptest"
 	"os"
 	"os/exec"
 	"path/filepath"
 	"regexp"
 	"strings"
+	"sync/atomic"
 	"syscall"
 	"testing"
+	"time"
 
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
@@ -148,6 +152,35 @@ func TestManualAutomate(t *testing.T) {
 	} {
 		assert.Contains(t, out, want)
 	}
+}
+
+func TestManualAPIFunctionLeavesAConductorThatFallsSilent(t *testing.T) {
+	t.Parallel()
+	var frozen, abandoned atomic.Bool
+	silent := httptest.NewServer(http.HandlerFunc(func(_ http.ResponseWriter, r *http.Request) {
+		if r.URL.Path == "/readyz" && !frozen.Load() {
+			return
+		}
+		frozen.Store(true)
+		select {
+		case <-r.Context().Done():
+			abandoned.CompareAndSwap(false, r.URL.Path != "/readyz")
+		case <-time.After(time.Minute): // less than the function's own limit
+		}
+	}))
+	t.Cleanup(silent.Close)
+	slow := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		if r.URL.Path != "/readyz" {
+			time.Sleep(8 * time.Second) // longer than the function bears silence
+			fmt.Fprint(w, "answered")
+		}
+	}))
+	t.Cleanup(slow.Close)
+
+	function := regexp.MustCompile(`(?ms)^api\(\) \(.*?^\)\n`).FindString(manualPage(t, "docs/guides/AUTOMATE.md"))
+	out := followManual(t, "```sh\n"+function+"FERRITE_API="+silent.URL+","+slow.URL+"\napi GET /v1/nodes\n```", nil)
+	assert.Contains(t, out, "answered")
+	assert.True(t, abandoned.Load())
 }
 
 func TestManualFirstRack(t *testing.T) {

@@ -10,7 +10,6 @@ import (
 	"net/http"
 	"slices"
 	"strings"
-	"time"
 
 	"github.com/spf13/cobra"
 
@@ -72,64 +71,6 @@ type clusterClient struct {
 
 func newClusterClient(a *cmdutil.API) *clusterClient {
 	return &clusterClient{flags: a, urls: cmdutil.Addresses(a.URL)}
-}
-
-// statusTimeout is how long a conductor may take to list the members while another remains to be asked.
-const statusTimeout = 8 * time.Second
-
-// status asks for all conductors. If the user has named several, it prefers the view of one with a quorum.
-// It cannot use the client's fallback, because the members' own URLs may differ from the user's in scheme and path.
-func (w *clusterClient) status(ctx context.Context) (*client.Cluster, error) {
-	var failures error
-	var view *client.Cluster
-	var source string
-	namesOne := len(cmdutil.Addresses(w.flags.URL)) == 1
-
-	for i, url := range w.urls {
-		api, err := w.at(url)
-		if err != nil {
-			return nil, err
-		}
-
-		hasAlternative := view != nil || i < len(w.urls)-1
-		s, err := askStatus(ctx, api, hasAlternative)
-		if err != nil {
-			failures = errors.Join(failures, err)
-			refused := client.Status(err) != 0 && client.Status(err) != http.StatusServiceUnavailable
-			if refused || ctx.Err() != nil {
-				break
-			}
-			continue
-		}
-
-		if view == nil || s.Quorum {
-			view, source = s, url
-		}
-		if s.Quorum || namesOne {
-			break
-		}
-	}
-
-	if view != nil {
-		w.learn(source, view)
-		return view, nil
-	}
-	if client.Status(failures) == 404 {
-		return nil, fmt.Errorf("%w: %s is not a conductor of this version", failures, cmdutil.WithoutPassword(w.flags.URL))
-	}
-	return nil, cmdutil.Explain(failures, w.flags)
-}
-
-// askStatus asks one conductor, and closes its client.
-func askStatus(ctx context.Context, api *client.Client, hasAlternative bool) (*client.Cluster, error) {
-	defer api.Close()
-	if !hasAlternative {
-		return api.Cluster(ctx)
-	}
-
-	ctx, cancel := context.WithTimeout(ctx, statusTimeout)
-	defer cancel()
-	return api.Cluster(ctx)
 }
 
 // learn stores the addresses of all live members, starting with the one that answered.

@@ -4,6 +4,7 @@
 package cluster
 
 import (
+	"context"
 	"fmt"
 	"net/http"
 	"net/http/httptest"
@@ -30,4 +31,19 @@ func TestStatusPrefersAConductorWithAQuorum(t *testing.T) {
 		require.NoError(t, err)
 		require.Equal(t, want, s.Conductor)
 	}
+}
+
+func TestStatusDoesNotWaitOutSilentConductors(t *testing.T) {
+	silent := httptest.NewServer(http.HandlerFunc(func(_ http.ResponseWriter, r *http.Request) { <-r.Context().Done() }))
+	t.Cleanup(silent.Close)
+	sound := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
+		fmt.Fprint(w, `{"conductor": "sound", "quorum": true}`)
+	}))
+	t.Cleanup(sound.Close)
+
+	ctx, cancel := context.WithTimeout(t.Context(), statusTimeout)
+	defer cancel()
+	s, err := newClusterClient(&cmdutil.API{URL: silent.URL + "," + sound.URL}).status(ctx)
+	require.NoError(t, err)
+	require.Equal(t, "sound", s.Conductor)
 }
