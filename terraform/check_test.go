@@ -174,6 +174,9 @@ func oldConductor(t *testing.T, d *demo) {
 		return false
 	})
 	f := newFolder(t, api, web)
+	isOld.Store(true)
+	assert.Contains(t, oneLine(f.run(0, "plan")), "upgrade the cluster", "a creation erases nothing, so it only warns")
+	isOld.Store(false)
 	f.apply()
 	before := d.machine(t, "r01n02", "")
 

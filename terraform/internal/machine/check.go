@@ -139,10 +139,13 @@ func (a *API) checkName(ctx context.Context, name string, old *Instance) error {
 // checkOn asks the conductor about one machine. An image that only machines can reach passes if nothing is at stake.
 func (a *API) checkOn(ctx context.Context, uuid string, d client.Deployment, old *Instance) error {
 	answer, err := ask(ctx, a, func() (*client.Deployed, error) { return a.Client.CheckDeployment(ctx, uuid, old.Node.UUID, d) })
+	isOld, erases := client.CodeOf(err) == errcode.UnknownRoute, old.Node.UUID != ""
 	switch {
-	case client.CodeOf(err) == errcode.UnknownRoute:
+	case isOld && erases:
 		return errOldConductor
-	case err == nil && answer.ImageUnread && old.Node.UUID != "":
+	case isOld:
+		return InconclusiveError{errOldConductor}
+	case err == nil && answer.ImageUnread && erases:
 		return ErrUnread
 	default:
 		return err
