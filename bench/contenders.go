@@ -76,7 +76,7 @@ func (d dots) Draw(base string) error {
 		return fmt.Errorf("chart of %s: %w", d.figure, err)
 	}
 	height := vg.Length(2.5+0.6*float64(len(d.rows))) * vg.Centimeter
-	return drawBoth(p, base+"-"+strings.ReplaceAll(d.figure, "_", "-"), 2*chartWidth, height)
+	return drawBoth(p.Draw, base+"-"+strings.ReplaceAll(d.figure, "_", "-"), 2*chartWidth, height)
 }
 
 func (d dots) plot() (*plot.Plot, error) {

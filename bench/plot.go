@@ -20,6 +20,9 @@ import (
 
 const chartWidth, chartHeight = 16 * vg.Centimeter, 9 * vg.Centimeter
 
+// legendGap separates the legend from the label of the x axis.
+const legendGap = 2 * vg.Millimeter
+
 // Colours that people with the common kinds of colour blindness can tell apart (Okabe and Ito).
 var colours = []color.RGBA{
 	{0, 114, 178, 255}, {213, 94, 0, 255}, {0, 158, 115, 255}, {204, 121, 167, 255}, {86, 180, 233, 255}, {230, 159, 0, 255}, {0, 0, 0, 255},
@@ -31,18 +34,27 @@ func (c Chart) Draw(base string) error {
 	if err != nil {
 		return fmt.Errorf("chart %s: %w", c.Name, err)
 	}
-	return drawBoth(p, base+"-"+c.Name, chartWidth, chartHeight)
+
+	// The legend gets rows of its own below the plot, since a curve may run anywhere inside it.
+	legend := p.Legend
+	p.Legend = plot.NewLegend()
+	below := legend.Rectangle(draw.Canvas{}).Size().Y + legendGap
+	paint := func(all draw.Canvas) {
+		p.Draw(draw.Crop(all, 0, 0, below, 0))
+		legend.Draw(all)
+	}
+	return drawBoth(paint, base+"-"+c.Name, chartWidth, chartHeight+below)
 }
 
-// drawBoth writes a plot as SVG and as PNG.
-func drawBoth(p *plot.Plot, base string, width, height vg.Length) error {
+// drawBoth writes a picture as SVG and as PNG.
+func drawBoth(paint func(draw.Canvas), base string, width, height vg.Length) error {
 	svg := vgsvg.New(width, height)
-	p.Draw(inside(draw.New(svg)))
+	paint(inside(draw.New(svg)))
 	if err := write(base+".svg", svg); err != nil {
 		return err
 	}
 	img := vgimg.NewWith(vgimg.UseWH(width, height), vgimg.UseDPI(120), vgimg.UseBackgroundColor(color.White))
-	p.Draw(inside(draw.New(img)))
+	paint(inside(draw.New(img)))
 	return write(base+".png", vgimg.PngCanvas{Canvas: img})
 }
 
@@ -67,8 +79,7 @@ func (c Chart) plot() (*plot.Plot, error) {
 	p := plot.New()
 	p.Title.Text, p.X.Label.Text, p.Y.Label.Text = c.Title, c.X, c.Y
 	p.Title.TextStyle.Font.Size, p.Title.Padding = 12, 6
-	p.Legend.Top, p.Legend.Left = true, true
-	p.Legend.TextStyle.Font.Size = 9
+	p.Legend.Left, p.Legend.TextStyle.Font.Size = true, 9
 	grid := plotter.NewGrid()
 	grid.Vertical.Color, grid.Horizontal.Color = color.Gray{225}, color.Gray{225}
 	p.Add(grid)
@@ -105,13 +116,10 @@ func (c Chart) plot() (*plot.Plot, error) {
 		p.Legend.Add(curve.Name, line, points)
 	}
 	p.X.Min, p.X.Max = from, to
-	p.Y.Min, p.Y.Max = 0, math.Max(most*1.35, 1e-9) // room for the legend
+	p.Y.Min, p.Y.Max = 0, math.Max(most*1.05, 1e-9)
 	if c.Share {
-		p.Y.Max = 1.02 // the legend has room above curves that rise from the left
+		p.Y.Max = 1.02
 		p.Y.Tick.Marker = plot.ConstantTicks{{Value: 0, Label: "0"}, {Value: 0.25, Label: "0.25"}, {Value: 0.5, Label: "0.5"}, {Value: 0.75, Label: "0.75"}, {Value: 1, Label: "1"}}
-	}
-	if c.Steps { // they rise at the left, soon, and at the right: the middle is free
-		p.Legend.Left, p.Legend.XOffs, p.Legend.YOffs = false, -chartWidth/6, -chartHeight/5
 	}
 	return p, nil
 }
