@@ -20,7 +20,7 @@ const (
 	EventProvision   = "provision"   // the provision state changed
 	EventPower       = "power"       // the power state changed
 	EventMaintenance = "maintenance" // maintenance was set or cleared
-	EventBMC         = "bmc"         // the BMC failed or recovered
+	EventBMC         = "bmc"         // the BMC failed, recovered, or confirmed a corrected power state
 	EventTakeover    = "takeover"    // another conductor process claimed the node
 	EventHistory     = "history"     // an entry of the node's history; merged in when the timeline is read
 )
@@ -126,7 +126,8 @@ func (t *TimelineRecord) bmc(old, next *node.Node, m node.Msg) {
 		if m.Failed && old.SyncFails == 0 { // only the first of a series
 			t.add(TimelineEvent{Kind: EventBMC, Text: "power sync: " + m.Err, Failed: true})
 		} else if !m.Failed && old.SyncFails > 0 && next.SyncFails == 0 {
-			t.add(TimelineEvent{Kind: EventBMC, Text: "power sync succeeds again"})
+			// SyncFails also counts readings that differed, so the text must not claim that one had failed.
+			t.add(TimelineEvent{Kind: EventBMC, Text: "power sync: the BMC confirms the recorded state"})
 		}
 	case node.RecoverySample:
 		t.add(TimelineEvent{Kind: EventBMC, Text: "the BMC answers again"})

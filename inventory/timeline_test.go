@@ -22,3 +22,11 @@ func TestTheFirstClaimOfANewNodeIsNoTakeover(t *testing.T) {
 	record.takeover(old, next)
 	assert.Len(t, record.Events, 1)
 }
+
+func TestAReadingAfterACorrectionClaimsNoRecovery(t *testing.T) {
+	t.Parallel()
+	corrected := &node.Node{PowerState: node.PowerOff, SyncFails: 1}
+	var record TimelineRecord
+	record.bmc(corrected, &node.Node{PowerState: node.PowerOff}, node.SyncSample{State: node.PowerOff})
+	assert.Equal(t, []TimelineEvent{{Kind: EventBMC, Text: "power sync: the BMC confirms the recorded state"}}, record.Events)
+}
