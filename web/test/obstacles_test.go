@@ -29,7 +29,7 @@ func TestARefusedActionIsDisabledAndATrippedLimitShowsOnEveryPage(t *testing.T) 
 	}
 
 	p := browse(t, s.url()+"/ui/#map")
-	p.sees("[aria-label='Needs attention']", `Needs attention\s+1[^]*Teardown limit`)
+	p.sees("[aria-label='Needs attention']", `Needs attention\s+the cluster[^]*Teardown limit`)
 	p.audit("holds")
 	for _, page := range []string{"jobs", "cluster", "nodes"} {
 		p.visit(page)

@@ -57,7 +57,7 @@ func TestProblemsAreListedAcknowledgedAndClosed(t *testing.T) {
 	s.machines.BMC(1).Break("", sim.LostSupply)
 	s.machines.BMC(3).Break("", sim.OpenChassis, sim.BadMemory)
 	p.sees(".cause", supply+`\s+2 machines\s+r1n\[1-2\]`)
-	p.sees(".badge", "^4$")
+	p.sees(".badge", "^4 unacknowledged$")
 	p.click(supply)
 	p.sees(".cause li", `r1n1\s+<img src=x>[^]*First seen`)
 
@@ -66,7 +66,7 @@ func TestProblemsAreListedAcknowledgedAndClosed(t *testing.T) {
 	p.audit("problems-acknowledge")
 	p.press(kb.Enter)
 	p.sees(".acknowledgement", "by operator on .*: "+regexp.QuoteMeta(markup))
-	p.sees(".badge", "^3$")
+	p.sees(".badge", "^3 unacknowledged$")
 	p.audit("problems")
 	p.auditOnPhone("problems")
 
@@ -86,6 +86,8 @@ func TestProblemsAreListedAcknowledgedAndClosed(t *testing.T) {
 	p.sees("#total", "^3 of 6")
 	p.counts("critical", "4")
 	p.until(`$$("[aria-label='Needs attention'] strong").map(e => e.innerText).sort().join() === "r1n3,r1n4"`)
+	p.sees("[aria-label='Needs attention'] h2 span", "^2 nodes$")
+	p.sees(".legend .stripe", "^needs attention$")
 	p.sees(".entry", `r1n3[^]*`+supply)
 
 	p.visit("node=r1n4")

@@ -1,6 +1,7 @@
 // Copyright 2026 The Ferrite Authors
 // SPDX-License-Identifier: Apache-2.0
 
+import type { ComponentChildren } from "preact";
 import type { Colouring } from "../model/colouring";
 import { termsOf, toggleTerm } from "../model/filter";
 import { count, number, some } from "../model/format";
@@ -10,8 +11,8 @@ import { go, hrefWith, query } from "../state/route";
 import { useKeys } from "../ui/keys";
 import { Mark } from "../ui/Mark";
 
-/** The number of nodes in all and in each category. A category is a link that filters by it. */
-export function Legend({ colouring: { categories, counts } }: { colouring: Colouring }) {
+/** The number of nodes in all and in each category. A category is a link that filters by it. Children are further entries. */
+export function Legend({ colouring: { categories, counts }, children }: { colouring: Colouring; children?: ComponentChildren }) {
   const terms = termsOf(query.value);
   const links = categories.map(({ term }) => term && hrefWith({ q: toggleTerm(query.value, term) }));
   const leftOut = incomparable.value.map((row) => row.name);
@@ -39,6 +40,7 @@ export function Legend({ colouring: { categories, counts } }: { colouring: Colou
           </a>
         </li>
       ))}
+      {children}
     </ul>
   );
 }

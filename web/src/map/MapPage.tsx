@@ -34,7 +34,13 @@ function nextTrouble(step: number) {
 }
 
 // A component of its own, so that a change of the fleet does not render the whole page.
-const MapLegend = () => <Legend colouring={colouring.value} />;
+const MapLegend = () => (
+  <Legend colouring={colouring.value}>
+    <li class="stripe" title="A stripe marks a node with a failure, an error, or a critical problem that nobody has acknowledged.">
+      needs attention
+    </li>
+  </Legend>
+);
 
 /** Every node as a cell. */
 export function MapPage() {

@@ -20,13 +20,14 @@ const provisioning = subset(() => (row) => row.phase === "moving");
 
 function Attention() {
   const all = troubles(troubled.value);
-  const total = holds.value.length + all.length;
+  const nodes = troubled.value.length;
+  const affected = [holds.value.length > 0 && "the cluster", nodes > 0 && count(nodes, "node")].filter(Boolean).join(" and ");
   return (
     <section aria-label="Needs attention">
       <h2>
-        Needs attention <span>{number(total)}</span>
+        Needs attention <span>{affected}</span>
       </h2>
-      {total === 0 && <p class="note">Nothing.</p>}
+      {!affected && <p class="note">Nothing.</p>}
       {holds.value.map(({ title, link }) => (
         <a key={title} class="entry" href={link}>
           <Mark status="fault" />

@@ -47,6 +47,7 @@ function ProblemCount() {
   return (
     <span class="badge" title={`${count(unacknowledged.value, "problem")} that nobody has acknowledged`}>
       {unacknowledged.value > 99 ? "99+" : unacknowledged.value}
+      <span class="counted"> unacknowledged</span>
     </span>
   );
 }
