@@ -31,10 +31,11 @@ const demoReady = 2 * time.Minute
 
 // demoCluster is the conductors of a demo, each a process of its own.
 type demoCluster struct {
-	d       *demo
-	members []*demoMember
-	life    context.Context // of the demo
-	failed  chan error      // a conductor has ended by itself
+	d        *demo
+	members  []*demoMember
+	balancer net.Listener    // at --api-listen; leads to a conductor that lives
+	life     context.Context // of the demo
+	failed   chan error      // a conductor has ended by itself
 
 	stopListening atomic.Pointer[context.CancelFunc] // ends the latest showRestores
 
@@ -57,16 +58,30 @@ func (d *demo) startCluster(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	api, nats := d.o.api, d.o.nats
-	for _, own := range founders {
+	api, err := d.free("the API", "api-listen", d.o.api, func(address string) (err error) {
+		c.balancer, err = net.Listen("tcp", address)
+		return err
+	})
+	if err != nil {
+		return err
+	}
+	host, _, _ := net.SplitHostPort(api)
+	nats := d.o.nats
+	for i, own := range founders {
 		boot, err := launch.Address("127.0.0.1")
 		if err != nil {
 			return err
 		}
 		m := &demoMember{name: own.Name, cluster: c, boot: boot}
-		if m.api, err = d.free("the API of "+m.name, "api-listen", api, listenTCP); err == nil {
-			m.nats, err = d.free("NATS of "+m.name, "nats-listen", nats, listenTCP)
+		m.api = net.JoinHostPort(host, "0") // the balancer has the port of the first conductor
+		if i > 0 {
+			m.api, err = d.free("the API of "+m.name, "api-listen", d.apiAbove(api), listenTCP)
+			if err != nil {
+				return err
+			}
+			api = m.api
 		}
+		m.nats, err = d.free("NATS of "+m.name, "nats-listen", nats, listenTCP)
 		if err != nil {
 			return err
 		}
@@ -78,13 +93,7 @@ func (d *demo) startCluster(ctx context.Context) error {
 				}
 			}
 		}
-		api, nats = above(m.api), above(m.nats)
-		if "http://"+api == d.site.url {
-			api = above(api)
-		}
-		if _, port, _ := net.SplitHostPort(d.o.api); port == "0" {
-			api = d.o.api
-		}
+		nats = above(m.nats)
 		if _, port, _ := net.SplitHostPort(d.o.nats); port == "0" {
 			nats = d.o.nats
 		}
@@ -103,9 +112,22 @@ func (d *demo) startCluster(ctx context.Context) error {
 			return err
 		}
 	}
+	d.site.serve(c.balancer)
 	ready, cancel := context.WithTimeout(ctx, demoReady)
 	defer cancel()
 	return c.together(ready)
+}
+
+// apiAbove returns the address that follows one of the API, and skips that of the site. Any free port is followed by another.
+func (d *demo) apiAbove(address string) string {
+	if _, port, _ := net.SplitHostPort(address); port == "0" {
+		return address
+	}
+	next := above(address)
+	if "http://"+next == d.site.url {
+		return above(next)
+	}
+	return next
 }
 
 // above is the address with the next port.

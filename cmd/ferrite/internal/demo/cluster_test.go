@@ -5,6 +5,9 @@ package demo
 
 import (
 	"testing"
+	"time"
+
+	"github.com/stretchr/testify/assert"
 
 	"ferrite/client"
 )
@@ -19,4 +22,21 @@ func TestWhoIsKilled(t *testing.T) {
 			t.Errorf("%q, wanted %q", got, want)
 		}
 	}
+}
+
+func TestAWarningIsNotRepeatedAtOnce(t *testing.T) {
+	var r repeats
+	now := time.Now()
+	assert.True(t, r.isNew("no quorum", now))
+	assert.True(t, r.isNew("no leader", now))
+	assert.False(t, r.isNew("no quorum", now.Add(repeatAfter-time.Second)))
+	assert.True(t, r.isNew("no quorum", now.Add(repeatAfter)))
+	assert.Len(t, r.shown, 1)
+}
+
+func TestFurtherConductorsGetTheNextPorts(t *testing.T) {
+	d := demo{site: &demoSite{url: "http://" + demoSiteAt}}
+	assert.Equal(t, "127.0.0.1:6387", d.apiAbove("127.0.0.1:6385"))
+	assert.Equal(t, "127.0.0.1:6388", d.apiAbove("127.0.0.1:6387"))
+	assert.Equal(t, "127.0.0.1:0", d.apiAbove("127.0.0.1:0"))
 }

@@ -10,6 +10,7 @@ import (
 	"log/slog"
 	"net"
 	"os"
+	"strings"
 	"sync"
 	"time"
 
@@ -69,7 +70,8 @@ a web server with images at %s or the next free port, and any free port for each
 for simulated Redfish. Several conductors also take free ports on 127.0.0.1 to talk to each other.
 
 With --conductors 3, three processes share the machines. Keys kill one (SIGKILL) and restart it, and the status line shows
-the takeover. Without a terminal, --kill-after does that once, and the status is printed every 5 s.
+the takeover. Without a terminal, --kill-after does that once, and the status is printed every 5 s. --api-listen is then
+a load balancer, so the dashboard and all commands go on working. The demo prints each conductor's own address too.
 
 If a machine's power differs from its record, the demo updates the record. With --force-power-state-during-sync it switches
 the machine back, as Ironic and "ferrite serve" do by default.`, demoSpare+demoDelivered, demoSiteAt),
@@ -193,19 +195,24 @@ func (d *demo) start(ctx context.Context) error {
 	return d.startConductor(ctx)
 }
 
-// apiURL returns the API URL of any conductor.
+// apiURL returns the address that the user is given. That of a cluster outlives each conductor.
 func (d *demo) apiURL() string {
 	if d.cluster != nil {
-		return "http://" + d.cluster.members[0].api
+		return "http://" + d.cluster.balancer.Addr().String()
 	}
 	return d.conductor.APIURL()
 }
 
+// natsURL returns the addresses of all NATS servers, separated by commas.
 func (d *demo) natsURL() string {
-	if d.cluster != nil {
-		return "nats://" + d.cluster.members[0].nats
+	if d.cluster == nil {
+		return d.conductor.NATSURL()
 	}
-	return d.conductor.NATSURL()
+	var all []string
+	for _, m := range d.cluster.members {
+		all = append(all, "nats://"+m.nats)
+	}
+	return strings.Join(all, ",")
 }
 
 func (d *demo) startConductor(ctx context.Context) error {

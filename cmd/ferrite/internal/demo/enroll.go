@@ -73,7 +73,13 @@ func (d *demo) enroll(ctx context.Context) error {
 	}
 	_ = machines.Wait() // try keeps the first error as the cause of ctx
 	finish()
-	steps.Begin(d.screen) // only now, so that its lines do not interrupt the count
+	from, written, to := d.o.agents()
+	switch {
+	case d.cluster == nil:
+		steps.Begin(d.screen) // only now, so that its lines do not interrupt the count
+	case from < to: // the machines of a cluster reach each step at different times, which would fill the screen
+		d.say("  cleaning %s, and installing %s", nodesOf(from, to), nodesOf(from, written))
+	}
 	installs.Wait()
 	steps.End()
 
@@ -89,7 +95,11 @@ func (d *demo) enroll(ctx context.Context) error {
 
 // client returns an API client with the given number of connections.
 func (d *demo) client(connections int, more ...client.Option) *client.Client {
-	return client.New(d.apiURL(), append(more, client.WithConnections(connections), client.WithRetry(10, 100*time.Millisecond), client.WithUserAgent("ferrite-demo"))...)
+	url := d.apiURL()
+	if d.cluster != nil {
+		url = "http://" + d.cluster.members[0].api // the balancer keeps too few connections open for so many requests
+	}
+	return client.New(url, append(more, client.WithConnections(connections), client.WithRetry(10, 100*time.Millisecond), client.WithUserAgent("ferrite-demo"))...)
 }
 
 // settle waits until no power change is under way any more.

@@ -146,14 +146,14 @@ func (c *demoCluster) addresses() (out [][2]string) {
 	for _, m := range c.members {
 		out = append(out, [2]string{m.name, fmt.Sprintf("http://%s  nats://%s  process %d", m.api, m.nats, m.pid())})
 	}
-	return append(out, [2]string{"load balancer", c.d.site.url})
+	return append(out, [2]string{"load balancer", c.d.apiURL()})
 }
 
 // introduce prints how to kill a conductor.
 func (c *demoCluster) introduce() {
 	d := c.d
 	d.say("Any conductor answers for all. Which ones there are, and whose a machine is:")
-	api := flagUnless("--api", "http://"+c.members[1].api, "http://127.0.0.1:6385")
+	api := d.apiFlag()
 	d.say("  %s cluster members --watch%s", self(), api)
 	d.say("  %s cluster owners %s%s", self(), demoName(0), api)
 	d.say("")

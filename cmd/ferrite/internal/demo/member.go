@@ -10,9 +10,11 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"maps"
 	"os"
 	"slices"
 	"strings"
+	"sync"
 	"sync/atomic"
 	"time"
 
@@ -28,6 +30,7 @@ type demoMember struct {
 	api, nats string
 	boot      string // address of its boot server
 	cluster   *demoCluster
+	warnings  repeats
 
 	process atomic.Pointer[launch.Process] // the latest
 	killed  atomic.Pointer[launch.Process] // the latest that the demo has killed
@@ -91,8 +94,34 @@ func (m *demoMember) heard(line string) {
 				text += fmt.Sprintf("  %s=%v", k, v)
 			}
 		}
-		m.cluster.d.say("%s  %s", m.cluster.d.colour.Paint(colour, m.name), ui.Plain(text))
+		if m.warnings.isNew(text, time.Now()) {
+			m.cluster.d.say("%s  %s", m.cluster.d.colour.Paint(colour, m.name), ui.Plain(text))
+		}
 	}
+}
+
+// repeatAfter is how long a warning is not shown again. During an election, each busy node logs the same one.
+const repeatAfter = 30 * time.Second
+
+// repeats remembers the lines that were shown lately.
+type repeats struct {
+	mu    sync.Mutex // guards shown
+	shown map[string]time.Time
+}
+
+// isNew reports whether a line should be shown now, and remembers it if so.
+func (r *repeats) isNew(line string, now time.Time) bool {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	maps.DeleteFunc(r.shown, func(_ string, at time.Time) bool { return now.Sub(at) >= repeatAfter })
+	if _, found := r.shown[line]; found {
+		return false
+	}
+	if r.shown == nil {
+		r.shown = map[string]time.Time{}
+	}
+	r.shown[line] = now
+	return true
 }
 
 // quiet reports whether a log line repeats the demo's own output or is normal at startup.

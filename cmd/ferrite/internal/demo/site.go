@@ -9,6 +9,7 @@ import (
 	"crypto/sha256"
 	"fmt"
 	"io"
+	"log/slog"
 	"math/rand/v2"
 	"net"
 	"net/http"
@@ -68,13 +69,19 @@ func (d *demo) startSite() error {
 	mux.Handle("/", &httputil.ReverseProxy{
 		Rewrite:   func(r *httputil.ProxyRequest) { r.SetXForwarded() },
 		Transport: anyConductor{d},
+		ErrorLog:  slog.NewLogLogger(slog.DiscardHandler, slog.LevelError), // each kill breaks the answers that are under way
 		ErrorHandler: func(w http.ResponseWriter, _ *http.Request, err error) {
 			http.Error(w, "no conductor of the demo answers: "+err.Error(), http.StatusServiceUnavailable)
 		},
 	})
 	d.site = &demoSite{url: "http://" + ln.Addr().String(), server: &http.Server{Handler: mux, ReadHeaderTimeout: 10 * time.Second}}
-	go func() { _ = d.site.server.Serve(ln) }() // ends with the demo
+	d.site.serve(ln)
 	return nil
+}
+
+// serve answers on a listener until the demo ends.
+func (s *demoSite) serve(ln net.Listener) {
+	go func() { _ = s.server.Serve(ln) }()
 }
 
 const firmwareSize = 4 << 10
@@ -86,7 +93,7 @@ func filler(name string, size int) []byte {
 	return data
 }
 
-// anyConductor sends a request to a live conductor, and retries on another if that one dies.
+// anyConductor sends a request to the first live conductor, and goes on to the next if that one dies or is not ready.
 type anyConductor struct{ d *demo }
 
 // handover is how long the takeover from a dead conductor may take.
@@ -101,9 +108,10 @@ func (a anyConductor) RoundTrip(r *http.Request) (*http.Response, error) {
 		}
 	}
 	ctx := r.Context()
-	for end := time.Now().Add(handover); ; {
+	end := time.Now().Add(handover)
+	for attempt := 0; ; attempt++ {
 		out := r.Clone(ctx)
-		out.URL.Scheme, out.URL.Host, out.Body = "http", a.d.conductorFor(r.URL.Path), io.NopCloser(bytes.NewReader(body))
+		out.URL.Scheme, out.URL.Host, out.Body = "http", a.d.conductorFor(r.URL.Path, attempt), io.NopCloser(bytes.NewReader(body))
 		res, err := http.DefaultTransport.RoundTrip(out)
 		if err == nil && res.StatusCode != http.StatusServiceUnavailable || time.Now().After(end) {
 			return res, err
@@ -118,14 +126,14 @@ func (a anyConductor) RoundTrip(r *http.Request) (*http.Response, error) {
 }
 
 // conductorFor returns the address at which a live conductor serves a path: its API or its boot server.
-func (d *demo) conductorFor(path string) string {
+func (d *demo) conductorFor(path string, attempt int) string {
 	api, boot := "", d.boot
 	if d.cluster == nil {
 		api = strings.TrimPrefix(d.conductor.APIURL(), "http://")
 	} else {
 		m := d.cluster.members[0]
 		if l := d.cluster.living(); len(l) > 0 {
-			m = l[rand.IntN(len(l))] // one that has just started is not ready
+			m = l[attempt%len(l)]
 		}
 		api, boot = m.api, m.boot
 	}

@@ -99,11 +99,8 @@ func (d *demo) nodeCommand(format string, args ...any) string {
 	return self() + " node " + fmt.Sprintf(format, args...) + d.apiFlag()
 }
 
-// apiFlag points a command at the demo. A cluster is reached at an address that outlives a conductor, so that one can be killed meanwhile.
+// apiFlag points a command at the demo.
 func (d *demo) apiFlag() string {
-	if d.cluster != nil {
-		return flagUnless("--api", d.site.url, cmdutil.DefaultAPI)
-	}
 	return flagUnless("--api", d.apiURL(), cmdutil.DefaultAPI)
 }
 
@@ -119,7 +116,7 @@ func (d *demo) consoles() []try {
 func (d *demo) tries() []try {
 	off, on := demoName(1%d.o.bmcs), demoName(0) // the second machine is off at first, the first one on
 	pull := try{
-		fmt.Sprintf(`curl -s -X PUT http://%s/bmcs/0 -d '{"power":"off"}'`, d.fleet.ControlAddr()),
+		fmt.Sprintf(`curl -s -o /dev/null -X PUT http://%s/bmcs/0 -d '{"power":"off"}'`, d.fleet.ControlAddr()),
 		"pull the plug of " + on + " without telling the conductor",
 	}
 	tail := try{

@@ -66,7 +66,7 @@ and {"fault":NAME}. Faults for that and --agent-fault:
 		Example: "  ferrite sim --bmcs 50 --control 127.0.0.1:6231\n" +
 			"  ipmitool -I lanplus -H 127.1.0.1 -p 6230 -U admin -P password power status\n" +
 			"  ferrite sim --bmcs 1000 --fault slow=0.05,lossy=0.05,garbage=0.01 --seed 7\n" +
-			"  curl -X PUT http://127.0.0.1:6231/bmcs/0 -d '{\"power\":\"on\"}'",
+			"  curl -s -o /dev/null -X PUT http://127.0.0.1:6231/bmcs/0 -d '{\"power\":\"on\"}'",
 		RunE: func(c *cobra.Command, _ []string) error {
 			a, err := netip.ParseAddr(base)
 			if err != nil {
