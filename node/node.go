@@ -198,8 +198,8 @@ type Intent struct {
 	Count   int       // phases begun, this one included: the outcome of an earlier one is stale
 	Class   Class     // what to do when the outcome of this phase is lost
 	Owner   Owner     // who opened or claimed it
-	Since   time.Time // when the operation began, for humans only
-	Phased  time.Time // when this phase was committed, for humans only
+	Since   time.Time // when the operation began. Rules read it for deadlines and order; it may come from another conductor's clock
+	Phased  time.Time // when this phase was committed. It bounds waits and retries, and may come from another conductor's clock too
 	Renewed uint64    `json:",omitzero"` // 0.4.0 counts its renewals of the permit here
 
 	Target  PowerState    `json:",omitzero"` // power verbs: as asked
