@@ -69,6 +69,20 @@ func (r *Report) goalChart() []dots {
 	return []dots{d}
 }
 
+// timeChart shows how long each step of a run has taken.
+func (r *Report) timeChart() []dots {
+	d := dots{figure: "wall_s", title: r.Bench}
+	for _, x := range r.Results {
+		if s, ok := x.figure(d.figure); ok && s.Min > 0 {
+			d.rows = append(d.rows, x)
+		}
+	}
+	if len(d.rows) == 0 {
+		return nil
+	}
+	return []dots{d}
+}
+
 // Draw writes the chart as SVG and PNG; both names begin with base.
 func (d dots) Draw(base string) error {
 	p, err := d.plot()

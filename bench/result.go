@@ -265,7 +265,11 @@ func (r *Report) Save(dir, beside string) (string, error) {
 			return "", err
 		}
 	}
-	for _, d := range append(r.contenders(), r.goalChart()...) {
+	others := append(r.contenders(), r.goalChart()...)
+	if len(r.Charts)+len(others) == 0 {
+		others = r.timeChart()
+	}
+	for _, d := range others {
 		if err := d.Draw(base); err != nil {
 			return "", err
 		}
