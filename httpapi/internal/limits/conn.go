@@ -75,14 +75,18 @@ func (c *Conn) Read(p []byte) (int, error) {
 }
 
 // Write records whether the client has stopped reading.
-func (c *Conn) Write(p []byte) (int, error) {
-	c.awaitClient()
-	n, err := c.rw.Write(p)
-	c.clientServed()
-	if err != nil {
-		c.stalled.Store(true)
+func (c *Conn) Write(p []byte) (written int, err error) {
+	defer c.clientServed()
+	for written < len(p) {
+		c.awaitClient()
+		n, err := c.rw.Write(p[written:min(written+writePiece, len(p))])
+		written += n
+		if err != nil {
+			c.stalled.Store(true)
+			return written, err
+		}
 	}
-	return n, err
+	return written, nil
 }
 
 // Close releases the connection's resources. It is called by the connection's goroutine.
@@ -133,12 +137,28 @@ type writevBody struct {
 func (*writevBody) SupportsBodyWriteTo() bool { return true }
 
 // WriteTo sends the parts to the socket, and not to fasthttp's writer, which would copy them.
-func (b *writevBody) WriteTo(io.Writer) (int64, error) {
-	b.to.awaitClient()
-	n, err := b.Buffers.WriteTo(b.to.Conn)
-	b.to.clientServed()
-	if err != nil {
-		b.to.stalled.Store(true)
+func (b *writevBody) WriteTo(io.Writer) (written int64, err error) {
+	defer b.to.clientServed()
+	for len(b.Buffers) > 0 {
+		piece := b.nextPiece()
+		b.to.awaitClient()
+		n, err := piece.WriteTo(b.to.Conn)
+		written += n
+		if err != nil {
+			b.to.stalled.Store(true)
+			return written, err
+		}
 	}
-	return n, err
+	return written, nil
+}
+
+// nextPiece removes the first parts, up to about writePiece bytes.
+func (b *writevBody) nextPiece() net.Buffers {
+	end := 0
+	for size := 0; end < len(b.Buffers) && size < writePiece; end++ {
+		size += len(b.Buffers[end])
+	}
+	piece := b.Buffers[:end]
+	b.Buffers = b.Buffers[end:]
+	return piece
 }

@@ -14,6 +14,9 @@ import (
 // time of the conductor's shutdown.
 const stallGrace = 3 * time.Second
 
+// writePiece is the most that one write sends, so that a slow reader shows its progress.
+const writePiece = 512 << 10
+
 // awaitClient marks the start of a read or write, and clientServed its end.
 func (c *Conn) awaitClient()  { c.awaiting.Store(int64(time.Since(c.gate.made))) }
 func (c *Conn) clientServed() { c.awaiting.Store(0) }

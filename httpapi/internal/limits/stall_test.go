@@ -7,6 +7,7 @@ import (
 	"bufio"
 	"context"
 	"io"
+	"net"
 	"net/http"
 	"slices"
 	"testing"
@@ -50,6 +51,39 @@ func TestAStalledClientDoesNotHoldUpTheShutdown(t *testing.T) {
 			ctx, cancel := context.WithTimeout(t.Context(), g.Limits().WriteTimeout/2)
 			defer cancel()
 			assert.NoError(t, g.Shutdown(ctx))
+		})
+	}
+}
+
+func TestAShutdownWaitsForASlowReader(t *testing.T) {
+	t.Parallel()
+	const parts = 160 // reading them takes well over stallGrace, beyond what the sockets hold
+	part := make([]byte, 256<<10)
+	for name, handle := range map[string]fasthttp.RequestHandler{
+		"a body": func(ctx *fasthttp.RequestCtx) { ctx.SetBody(slices.Repeat(part, parts)) },
+		"parts": func(ctx *fasthttp.RequestCtx) {
+			assert.NoError(t, ConnOf(ctx.Conn()).SendParts(ctx, slices.Repeat([][]byte{part}, parts)))
+		},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			g, client := dialGate(t, handle)
+			require.NoError(t, client.(*net.TCPConn).SetReadBuffer(len(part)))
+			_, err := io.WriteString(client, getRoot)
+			require.NoError(t, err)
+			answer, err := http.ReadResponse(bufio.NewReader(client), nil)
+			require.NoError(t, err)
+			defer answer.Body.Close()
+
+			ended := make(chan error, 1)
+			go func() { ended <- g.Shutdown(t.Context()) }()
+			pace := time.Tick(stallGrace * 5 / 3 / parts)
+			for range parts {
+				<-pace
+				_, err := io.CopyN(io.Discard, answer.Body, int64(len(part)))
+				require.NoError(t, err)
+			}
+			assert.NoError(t, <-ended)
 		})
 	}
 }
