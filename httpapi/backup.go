@@ -56,6 +56,7 @@ func writeBackup(r *request) error {
 		}
 		if err != nil {
 			s.cfg.Logger.Warn("a backup did not finish", "request_id", id, "remote", remote, "error", err)
+			_ = conn.SetWriteDeadline(time.Now()) // without its last chunk, every client sees that the body is incomplete
 			return
 		}
 		s.cfg.Logger.Info("backup written", "revision", rev, "request_id", id, "remote", remote)

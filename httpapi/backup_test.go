@@ -20,7 +20,6 @@ import (
 
 	"ferrite/httpapi"
 	"ferrite/node"
-	"ferrite/persistence/archive"
 	"ferrite/persistence/memory"
 	"ferrite/persistence/raftstore"
 )
@@ -91,6 +90,17 @@ func fetch(t *testing.T, method, url, user string) (int, []byte, error) {
 }
 
 // A backup holds the whole store, only operators may fetch it, and truncation is detected.
+// download reads a body to its end, as curl would.
+func download(url string) error {
+	answer, err := http.Get(url)
+	if err != nil {
+		return err
+	}
+	defer answer.Body.Close()
+	_, err = io.Copy(io.Discard, answer.Body)
+	return err
+}
+
 func TestBackup(t *testing.T) { // L5
 	store := memory.New(memory.Options{})
 	with := func(c *httpapi.Config) { c.Backups, c.Secrets = store, &keys{} }
@@ -104,10 +114,8 @@ func TestBackup(t *testing.T) { // L5
 		t.Errorf("an unknown argument: %d", code)
 	}
 	base = serveTCP(t, func(c *httpapi.Config) { c.Backups = broken{} })
-	if _, body, _ := fetch(t, "GET", base+"/v1/x/backup", ""); len(body) > 1<<16 {
-		t.Errorf("%d bytes of a backup that broke off", len(body))
-	} else if _, err := archive.CheckBackup(bytes.NewReader(body), nil, nil); err == nil {
-		t.Error("a backup that broke off was taken for a whole one")
+	if err := download(base + "/v1/x/backup"); err == nil {
+		t.Error("a backup that broke off ended like a whole one")
 	}
 
 	file := filepath.Join(t.TempDir(), "htpasswd")
