@@ -47,9 +47,10 @@ func (w *clusterClient) askInTurn(ctx context.Context) (best statusAnswer, failu
 	namesOne := len(cmdutil.Addresses(w.flags.URL)) == 1
 	answers := make(chan statusAnswer, len(w.urls))
 
-	for asked, answered := 0, 0; answered < len(w.urls); {
+	toAsk := len(w.urls)
+	for asked, answered := 0, 0; answered < toAsk; {
 		var nextTurn <-chan time.Time
-		if asked < len(w.urls) {
+		if asked < toAsk {
 			url := w.urls[asked]
 			api, err := w.at(url)
 			if err != nil {
@@ -75,8 +76,11 @@ func (w *clusterClient) askInTurn(ctx context.Context) (best statusAnswer, failu
 			}
 			suffices := a.err == nil && (a.view.Quorum || namesOne)
 			refused := client.Status(a.err) != 0 && client.Status(a.err) != http.StatusServiceUnavailable
-			if suffices || refused || ctx.Err() != nil {
+			if suffices || ctx.Err() != nil {
 				return best, failures
+			}
+			if refused { // a wrong password must not go round, but a slow conductor may still answer
+				toAsk = asked
 			}
 		}
 	}

@@ -9,6 +9,7 @@ import (
 	"net/http"
 	"net/http/httptest"
 	"testing"
+	"time"
 
 	"github.com/stretchr/testify/require"
 
@@ -46,4 +47,18 @@ func TestStatusDoesNotWaitOutSilentConductors(t *testing.T) {
 	s, err := newClusterClient(&cmdutil.API{URL: silent.URL + "," + sound.URL}).status(ctx)
 	require.NoError(t, err)
 	require.Equal(t, "sound", s.Conductor)
+}
+
+func TestStatusWaitsForASlowConductorBesideAMistypedOne(t *testing.T) {
+	mistyped := httptest.NewServer(http.NotFoundHandler())
+	t.Cleanup(mistyped.Close)
+	slow := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
+		<-time.After(headStart * 3 / 2)
+		fmt.Fprint(w, `{"conductor": "slow", "quorum": true}`)
+	}))
+	t.Cleanup(slow.Close)
+
+	s, err := newClusterClient(&cmdutil.API{URL: slow.URL + "," + mistyped.URL}).status(t.Context())
+	require.NoError(t, err)
+	require.Equal(t, "slow", s.Conductor)
 }
