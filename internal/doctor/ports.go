@@ -22,6 +22,7 @@ import (
 type Port struct {
 	Free    bool
 	PID     int    // the listening process, 0 = not known
+	Parent  int    // the process that has started it, 0 = not known
 	Command string // its name, "" = not known
 	Err     error  // why binding failed although the port is not in use
 }
@@ -64,7 +65,7 @@ func HolderOf(network, address string) Port {
 	}
 	var p Port
 	if p.PID = holder(listeners(network, uint16(port), hostOf(address))); p.PID != 0 {
-		p.Command = command(p.PID)
+		p.Command, p.Parent = command(p.PID), parent(p.PID)
 	}
 	return p
 }
@@ -86,6 +87,14 @@ func command(pid int) string {
 		return ""
 	}
 	return strings.TrimSpace(string(b))
+}
+
+// parent is the parent of a process, 0 = it is gone or hidden.
+func parent(pid int) (id int) {
+	status, _ := os.ReadFile("/proc/" + strconv.Itoa(pid) + "/status")
+	_, rest, _ := strings.Cut(string(status), "\nPPid:")
+	_, _ = fmt.Sscan(rest, &id)
+	return id
 }
 
 // listeners are the inodes of sockets that listen on a port, on this address or on all.

@@ -28,7 +28,7 @@ func TestLook(t *testing.T) {
 		t.Errorf("our own port: %+v (%s)", p, p)
 	}
 	_, port, _ := net.SplitHostPort(at)
-	if p := Look("0.0.0.0:" + port); p.Free || p.PID != os.Getpid() {
+	if p := Look("0.0.0.0:" + port); p.Free || p.PID != os.Getpid() || p.Parent != os.Getppid() {
 		t.Errorf("our port on all addresses: %+v", p)
 	}
 	u, err := net.ListenPacket("udp", "127.0.0.1:0")

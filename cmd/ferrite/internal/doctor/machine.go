@@ -135,7 +135,9 @@ func (e *examination) ports() {
 		}
 		p := doctor.Look(l[1])
 		found := l[1] + " is " + p.String()
-		ours := p.PID != 0 && p.PID == e.pid || p.PID == 0 && e.up && e.api.derived
+		isConductor := e.pid != 0 && (p.PID == e.pid || p.Parent == e.pid) // a demo's conductors are its children
+		isHidden := p.PID == 0 && e.up && e.api.derived
+		ours := isConductor || isHidden
 		switch {
 		case p.Err != nil:
 			e.add(areaPorts.Fail(l[0], l[1]+": "+p.Err.Error(), "an address of this machine, and a port that this user may bind", "correct "+l[0]))
