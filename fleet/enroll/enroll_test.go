@@ -128,6 +128,6 @@ func TestAnEnrollmentNamesTheNodeWithTheHostByAnotherProtocol(t *testing.T) { //
 
 	warnings := Warnings(machines)
 	require.Len(t, warnings, 1)
-	assert.Contains(t, warnings[0], "node old has the host 192.0.2.9 in its ipmi_address")
+	assert.Contains(t, warnings[0], "node old has the host 192.0.2.9 in ipmi_address")
 	assert.NotEmpty(t, machines[0].Warnings)
 }

@@ -65,7 +65,7 @@ func SharedAfter(enrolled []Enrolled, names []string, info map[string]any, drive
 // warnOfOtherProtocols names an enrolled node that reaches the host of a new machine's BMC in another way. That is no error,
 // because one host may serve several machines.
 func warnOfOtherProtocols(machines []*Machine, enrolled []Enrolled, drivers node.Catalog) {
-	labels := map[string]map[string]string{} // by protocol and host
+	labels := map[string]map[string][]string{} // by protocol and host
 	for i := range enrolled {
 		n := enrolled[i].probe()
 		protocol, host := drivers.SourceOf(n), drivers.HostOf(n)
@@ -73,17 +73,23 @@ func warnOfOtherProtocols(machines []*Machine, enrolled []Enrolled, drivers node
 			continue
 		}
 		if labels[protocol] == nil {
-			labels[protocol] = map[string]string{}
+			labels[protocol] = map[string][]string{}
 		}
-		labels[protocol][host] = enrolled[i].label()
+		labels[protocol][host] = append(labels[protocol][host], enrolled[i].label())
 	}
 
 	for _, protocol := range slices.Sorted(maps.Keys(labels)) {
 		for _, m := range machines {
-			if other := labels[protocol][m.host]; other != "" && m.UUID == "" && m.protocol != protocol {
-				m.Warnings = append(m.Warnings, fmt.Sprintf("node %s has the host %s in its %s: "+
-					"if that is the same machine, keep that node, and delete the new one instead of adopting it", other, m.host, protocol))
+			others := labels[protocol][m.host]
+			if len(others) == 0 || m.UUID != "" || m.protocol == protocol {
+				continue
 			}
+			who := "node " + others[0] + " has"
+			if len(others) > 1 {
+				who = fmt.Sprintf("node %s and %d more have", others[0], len(others)-1)
+			}
+			m.Warnings = append(m.Warnings, fmt.Sprintf("%s the host %s in %s: "+
+				"if such a node is the same machine, keep it, and delete the new one instead of adopting it", who, m.host, protocol))
 		}
 	}
 }
