@@ -4,7 +4,7 @@ mkdir bench
 cp -r /source/bench/results bench/
 bin/ferrite() {
   case $2 in
-  --profile) ferrite "$@" --help >/dev/null ;; # the simulator would run for ever
+  --profile) ferrite "$@" --bmcs 30 ;; # the simulator
   scale) ferrite "$@" ;;
   all) ferrite bench all --quick ;; # without --compare, for no quick result is kept
   growth) ferrite "$@" --rounds 1 --sizes 100,200 ;;
