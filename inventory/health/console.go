@@ -12,6 +12,6 @@ func consoleFaults(isDown bool) []Fault {
 	}
 	return []Fault{{
 		ID: "down", Kind: BMC, Condition: "serial console is down", Severity: node.HealthWarning,
-		Text: `Nothing is recorded. "ferrite console NODE" says why. Fix that, or disable the console.`,
+		Text: `Output is being lost. "ferrite console NODE" says why. Fix that, or disable the console.`,
 	}}
 }
