@@ -49,20 +49,27 @@ func writeBackup(r *request) error {
 	r.ctx.Response.SetStatusCode(http.StatusOK)
 	r.ctx.Response.Header.SetContentType("application/octet-stream")
 	r.ctx.SetConnectionClose() // so that every client sees a truncated stream end
-	r.ctx.SetBodyStreamWriter(func(w *bufio.Writer) {
+	body, feed := io.Pipe()
+	r.ctx.SetBodyStream(body, -1) // the server closes it when the response ends
+	go func() {
+		w := bufio.NewWriter(feed)
 		rev, err := source.Backup(&patient{s: s, w: w, conn: conn})
 		if err == nil {
 			err = w.Flush()
 		}
 		if err != nil {
 			s.cfg.Logger.Warn("a backup did not finish", "request_id", id, "remote", remote, "error", err)
-			_ = conn.SetWriteDeadline(time.Now()) // without its last chunk, every client sees that the body is incomplete
+			feed.CloseWithError(errBackupBroke)
 			return
 		}
 		s.cfg.Logger.Info("backup written", "revision", rev, "request_id", id, "remote", remote)
-	})
+		feed.Close()
+	}()
 	return nil
 }
+
+// errBackupBroke ends a body without its last chunk, so that every client sees that it is incomplete. The cause itself might be io.EOF.
+var errBackupBroke = errors.New("the backup broke off")
 
 // patient extends the write deadline for each chunk of a long response, until the server shuts down.
 type patient struct {

@@ -89,7 +89,6 @@ func fetch(t *testing.T, method, url, user string) (int, []byte, error) {
 	return r.StatusCode, b, err
 }
 
-// A backup holds the whole store, only operators may fetch it, and truncation is detected.
 // download reads a body to its end, as curl would.
 func download(url string) error {
 	answer, err := http.Get(url)
@@ -101,6 +100,7 @@ func download(url string) error {
 	return err
 }
 
+// A backup holds the whole store, only operators may fetch it, and truncation is detected.
 func TestBackup(t *testing.T) { // L5
 	store := memory.New(memory.Options{})
 	with := func(c *httpapi.Config) { c.Backups, c.Secrets = store, &keys{} }
@@ -114,8 +114,10 @@ func TestBackup(t *testing.T) { // L5
 		t.Errorf("an unknown argument: %d", code)
 	}
 	base = serveTCP(t, func(c *httpapi.Config) { c.Backups = broken{} })
-	if err := download(base + "/v1/x/backup"); err == nil {
-		t.Error("a backup that broke off ended like a whole one")
+	for range 500 { // the failure races with the start of the response
+		if err := download(base + "/v1/x/backup"); err == nil {
+			t.Fatal("a backup that broke off ended like a whole one")
+		}
 	}
 
 	file := filepath.Join(t.TempDir(), "htpasswd")
