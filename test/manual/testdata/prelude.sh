@@ -55,7 +55,7 @@ install_on() { for host; do ssh "$host" 'dpkg --install /source/dist/ferrite_*.d
 # install_debs NAME installs what scripts/test-deps has downloaded, and starts no service.
 install_debs() {
   printf '#!/bin/sh\nexit 101\n' | install /dev/stdin /usr/sbin/policy-rc.d
-  DEBIAN_FRONTEND=noninteractive apt-get install --no-install-recommends /source/bin/debs/"$1"/*.deb >/shared/apt.log 2>&1
+  DEBIAN_FRONTEND=noninteractive apt-get install --allow-downgrades --no-install-recommends /source/bin/debs/"$1"/*.deb >/shared/apt.log 2>&1
 }
 enroll() { ferrite node enroll "$1" --bmc "$2" --set bmc_port=6230 --bmc-user admin --bmc-password-file pw --wait; }
 field() { ferrite node show "$1" -o json | jq -rc ".$2"; }
