@@ -105,7 +105,7 @@ func TestManualReadmeAndTour(t *testing.T) {
 		useFirstBoard = "ferrite node power on r07n01 --wait\nferrite node power off r07n01 --wait\nferrite node timeline r07n01 -o json"
 		replaceCard   = "ferrite node enroll --update card.csv"
 		giveAddress   = "ferrite node set r07n01 ip=192.0.2.1/24 gateway=192.0.2.254"
-		bringBack     = "ferrite node maintenance off r07n01"
+		bringBack     = "ferrite node maintenance off r07n01 --reason 'fan 3, ticket 4711'"
 		checkRepaired = "ferrite node show r07n01 -o json | tr -d ' \\n'\nferrite node rebuild r07n01 --wait"
 	)
 	out := followManual(t, pages,
