@@ -67,12 +67,13 @@ func (d *demo) startCluster(ctx context.Context) error {
 	}
 	host, _, _ := net.SplitHostPort(api)
 	nats := d.o.nats
+	var apis, boots []string
 	for i, own := range founders {
 		boot, err := launch.Address("127.0.0.1")
 		if err != nil {
 			return err
 		}
-		m := &demoMember{name: own.Name, cluster: c, boot: boot}
+		m := &demoMember{name: own.Name, cluster: c}
 		m.api = net.JoinHostPort(host, "0") // the balancer has the port of the first conductor
 		if i > 0 {
 			m.api, err = d.free("the API of "+m.name, "api-listen", d.apiAbove(api), listenTCP)
@@ -101,17 +102,19 @@ func (d *demo) startCluster(ctx context.Context) error {
 		m.args = slices.Concat([]string{"serve"}, own.Flags(), []string{
 			"--health-check-interval", (healthTurns * d.o.sync).String(),
 			"--notification-level", "info", "--sync-power-state-interval", d.o.sync.String(), fmt.Sprintf("--force-power-state-during-sync=%t", d.o.force),
-			"--boot-listen", m.boot, "--boot-url", d.site.url, "--agent-api-url", d.site.url, "--log-format", "json", "--ipmi-subnet-rate", "0", "--ipmi-min-command-interval", demoPause.String(),
+			"--boot-listen", boot, "--boot-url", d.site.url, "--agent-api-url", d.site.url, "--log-format", "json", "--ipmi-subnet-rate", "0", "--ipmi-min-command-interval", demoPause.String(),
 			"--redfish-firmware-update-status-interval", demoTaskPoll.String(),
 			"--deploy-kernel", d.site.image(agentKernel), "--deploy-ramdisk", d.site.image(agentRamdisk),
 		})
 		c.members = append(c.members, m)
+		apis, boots = append(apis, m.api), append(boots, boot)
 	}
 	for _, m := range c.members {
 		if err := m.start(); err != nil {
 			return err
 		}
 	}
+	d.site.leadTo(apis, boots)
 	d.site.serve(c.balancer)
 	ready, cancel := context.WithTimeout(ctx, demoReady)
 	defer cancel()

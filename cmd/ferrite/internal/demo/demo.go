@@ -131,7 +131,6 @@ type demo struct {
 	fleet     *sim.Fleet
 	redfish   *redfish.Server
 	farm      *agents.Farm
-	boot      string               // address of the boot server
 	conductor *conductor.Conductor // nil = cluster
 	cluster   *demoCluster
 	keys      keyboard
@@ -225,12 +224,11 @@ func (d *demo) startConductor(ctx context.Context) error {
 	cfg.IPMI.SubnetRate = 0 // hundreds of simulated BMCs to a /24, each read every few seconds: they need no rate limit
 	cfg.IPMI.MinCommandInterval, cfg.Redfish.PollInterval = demoPause, demoTaskPoll
 	cfg.ServeOn, cfg.DrainTimeout = 0, time.Second // Ctrl-C ends all within 2 s
-	var err error
-	d.boot, err = launch.Address("127.0.0.1")
+	boot, err := launch.Address("127.0.0.1")
 	if err != nil {
 		return err
 	}
-	cfg.Boot.Listen, cfg.Boot.URL, cfg.Boot.API = d.boot, d.site.url, d.site.url
+	cfg.Boot.Listen, cfg.Boot.URL, cfg.Boot.API = boot, d.site.url, d.site.url
 	cfg.Direct.Kernel, cfg.Direct.Ramdisk = d.site.image(agentKernel), d.site.image(agentRamdisk)
 	var api net.Listener
 	address, err := d.free("the API", "api-listen", d.o.api, func(address string) (err error) {
@@ -259,7 +257,11 @@ func (d *demo) startConductor(ctx context.Context) error {
 		api = nil
 		return err
 	})
-	return err
+	if err != nil {
+		return err
+	}
+	d.site.leadTo([]string{strings.TrimPrefix(d.conductor.APIURL(), "http://")}, []string{boot})
+	return nil
 }
 
 // free uses the address of a flag, or the next one that is free, and says so.

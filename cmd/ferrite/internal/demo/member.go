@@ -28,7 +28,6 @@ type demoMember struct {
 	name      string
 	args      []string
 	api, nats string
-	boot      string // address of its boot server
 	cluster   *demoCluster
 	warnings  repeats
 

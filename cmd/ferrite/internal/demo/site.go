@@ -8,16 +8,12 @@ import (
 	"context"
 	"crypto/sha256"
 	"fmt"
-	"io"
-	"log/slog"
 	"math/rand/v2"
 	"net"
 	"net/http"
-	"net/http/httputil"
 	"strings"
 	"time"
 
-	"ferrite/internal/ctxtime"
 	"ferrite/internal/diskimage"
 )
 
@@ -39,10 +35,11 @@ const demoSiteAt = "127.0.0.1:6386"
 // demoSite is what a site has beside its conductors: a web server with images, and one address for boot and API that outlives a conductor.
 type demoSite struct {
 	url    string
+	mux    *http.ServeMux
 	server *http.Server
 }
 
-// startSite serves images, and proxies requests of machines and agents to a live conductor.
+// startSite serves the images.
 func (d *demo) startSite() error {
 	var ln net.Listener
 	_, _, err := useFreePort(demoSiteAt, func(address string) (err error) { // the address is printed where it is used
@@ -66,17 +63,17 @@ func (d *demo) startSite() error {
 			http.ServeContent(w, r, "sum.txt", time.Time{}, strings.NewReader(sum))
 		})
 	}
-	mux.Handle("/", &httputil.ReverseProxy{
-		Rewrite:   func(r *httputil.ProxyRequest) { r.SetXForwarded() },
-		Transport: anyConductor{d},
-		ErrorLog:  slog.NewLogLogger(slog.DiscardHandler, slog.LevelError), // each kill breaks the answers that are under way
-		ErrorHandler: func(w http.ResponseWriter, _ *http.Request, err error) {
-			http.Error(w, "no conductor of the demo answers: "+err.Error(), http.StatusServiceUnavailable)
-		},
-	})
-	d.site = &demoSite{url: "http://" + ln.Addr().String(), server: &http.Server{Handler: mux, ReadHeaderTimeout: 10 * time.Second}}
+	d.site = &demoSite{url: "http://" + ln.Addr().String(), mux: mux, server: &http.Server{Handler: mux, ReadHeaderTimeout: 10 * time.Second}}
 	d.site.serve(ln)
 	return nil
+}
+
+// leadTo passes all other requests to the conductors, whose APIs and boot servers have these addresses.
+func (s *demoSite) leadTo(apis, boots []string) {
+	boot := newBalancer(boots)
+	s.mux.Handle("/boot/", boot)
+	s.mux.Handle("/install/", boot)
+	s.mux.Handle("/", newBalancer(apis))
 }
 
 // serve answers on a listener until the demo ends.
@@ -91,56 +88,6 @@ func filler(name string, size int) []byte {
 	data := make([]byte, size)
 	_, _ = rand.NewChaCha8(sha256.Sum256([]byte(name))).Read(data) // never fails
 	return data
-}
-
-// anyConductor sends a request to the first live conductor, and goes on to the next if that one dies or is not ready.
-type anyConductor struct{ d *demo }
-
-// handover is how long the takeover from a dead conductor may take.
-const handover = 15 * time.Second
-
-func (a anyConductor) RoundTrip(r *http.Request) (*http.Response, error) {
-	var body []byte
-	if r.Body != nil {
-		var err error
-		if body, err = io.ReadAll(r.Body); err != nil {
-			return nil, err
-		}
-	}
-	ctx := r.Context()
-	end := time.Now().Add(handover)
-	for attempt := 0; ; attempt++ {
-		out := r.Clone(ctx)
-		out.URL.Scheme, out.URL.Host, out.Body = "http", a.d.conductorFor(r.URL.Path, attempt), io.NopCloser(bytes.NewReader(body))
-		res, err := http.DefaultTransport.RoundTrip(out)
-		if err == nil && res.StatusCode != http.StatusServiceUnavailable || time.Now().After(end) {
-			return res, err
-		}
-		if err == nil {
-			_ = res.Body.Close()
-		}
-		if !ctxtime.Sleep(ctx, 100*time.Millisecond) {
-			return nil, ctx.Err()
-		}
-	}
-}
-
-// conductorFor returns the address at which a live conductor serves a path: its API or its boot server.
-func (d *demo) conductorFor(path string, attempt int) string {
-	api, boot := "", d.boot
-	if d.cluster == nil {
-		api = strings.TrimPrefix(d.conductor.APIURL(), "http://")
-	} else {
-		m := d.cluster.members[0]
-		if l := d.cluster.living(); len(l) > 0 {
-			m = l[attempt%len(l)]
-		}
-		api, boot = m.api, m.boot
-	}
-	if strings.HasPrefix(path, "/boot/") || strings.HasPrefix(path, "/install/") {
-		return boot
-	}
-	return api
 }
 
 func (s *demoSite) image(name string) string { return s.url + "/images/" + name }

@@ -1,0 +1,90 @@
+// Copyright 2026 The Ferrite Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package demo
+
+import (
+	"bytes"
+	"io"
+	"log/slog"
+	"net/http"
+	"net/http/httputil"
+	"time"
+
+	"ferrite/internal/ctxtime"
+	"ferrite/internal/failover"
+)
+
+// handover is how long the takeover from a dead conductor may take.
+const handover = 15 * time.Second
+
+// newBalancer passes each request to one of the conductors' addresses that answers.
+func newBalancer(hosts []string) http.Handler {
+	return &httputil.ReverseProxy{
+		Rewrite: func(r *httputil.ProxyRequest) {
+			r.SetXForwarded()
+			r.Out.URL.Scheme, r.Out.URL.Host = "http", hosts[0]
+		},
+		Transport:    patient{failover.New(sameHost{}, hosts)},
+		ErrorLog:     slog.NewLogLogger(slog.DiscardHandler, slog.LevelError), // each kill breaks the answers that are under way
+		ErrorHandler: reportNoAnswer,
+	}
+}
+
+func reportNoAnswer(w http.ResponseWriter, r *http.Request, err error) {
+	status := http.StatusBadGateway // the change may have been made
+	if r.Method == http.MethodGet {
+		status = http.StatusServiceUnavailable
+	}
+	http.Error(w, "no conductor of the demo answers: "+err.Error(), status)
+}
+
+// sameHost shows a conductor the address that the client has used, so that links and sign-ins outlive that conductor.
+type sameHost struct{}
+
+func (sameHost) RoundTrip(r *http.Request) (*http.Response, error) {
+	r = r.Clone(r.Context())
+	r.Host = r.Header.Get("X-Forwarded-Host")
+	return http.DefaultTransport.RoundTrip(r)
+}
+
+// patient holds a request back until a takeover has ended.
+type patient struct{ next http.RoundTripper }
+
+func (p patient) RoundTrip(r *http.Request) (*http.Response, error) {
+	var body []byte
+	if r.Body != nil {
+		var err error
+		if body, err = io.ReadAll(r.Body); err != nil {
+			return nil, err
+		}
+	}
+	end := time.Now().Add(handover)
+	for {
+		out := r.Clone(r.Context())
+		if r.Body != nil {
+			out.GetBody = func() (io.ReadCloser, error) { return io.NopCloser(bytes.NewReader(body)), nil }
+			out.Body = io.NopCloser(bytes.NewReader(body))
+		}
+		res, err := p.next.RoundTrip(out)
+		if !deservesRepeat(r, res) || time.Now().After(end) {
+			return res, err
+		}
+		if res != nil {
+			_ = res.Body.Close()
+		}
+		if !ctxtime.Sleep(r.Context(), 100*time.Millisecond) {
+			return nil, r.Context().Err()
+		}
+	}
+}
+
+// deservesRepeat reports whether a request has failed without an effect. res is nil if no answer came.
+func deservesRepeat(r *http.Request, res *http.Response) bool {
+	read := r.Method == http.MethodGet
+	if res == nil {
+		return read
+	}
+	unchanged := read || res.Header.Get("Ferrite-Unchanged") != ""
+	return res.StatusCode == http.StatusServiceUnavailable && unchanged
+}
