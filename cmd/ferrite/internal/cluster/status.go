@@ -34,9 +34,6 @@ func (w *clusterClient) status(ctx context.Context) (*client.Cluster, error) {
 		w.learn(best.url, best.view)
 		return best.view, nil
 	}
-	if client.Status(failures) == 404 {
-		return nil, fmt.Errorf("%w: %s is not a conductor of this version", failures, cmdutil.WithoutPassword(w.flags.URL))
-	}
 	return nil, cmdutil.Explain(failures, w.flags)
 }
 
@@ -60,6 +57,9 @@ func (w *clusterClient) askInTurn(ctx context.Context) (best statusAnswer, failu
 			hasAlternative := asked < len(w.urls)
 			go func() {
 				view, err := askStatus(ctx, api, hasAlternative)
+				if client.Status(err) == http.StatusNotFound {
+					err = fmt.Errorf("%w: %s is not a conductor of this version", err, cmdutil.WithoutPassword(url))
+				}
 				answers <- statusAnswer{url, view, err}
 			}()
 			nextTurn = time.After(headStart)

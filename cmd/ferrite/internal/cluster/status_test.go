@@ -62,3 +62,13 @@ func TestStatusWaitsForASlowConductorBesideAMistypedOne(t *testing.T) {
 	require.NoError(t, err)
 	require.Equal(t, "slow", s.Conductor)
 }
+
+func TestStatusBlamesOnlyTheMistypedAddress(t *testing.T) {
+	mistyped := httptest.NewServer(http.NotFoundHandler())
+	t.Cleanup(mistyped.Close)
+	other := httptest.NewServer(nil)
+	t.Cleanup(other.Close)
+
+	_, err := newClusterClient(&cmdutil.API{URL: mistyped.URL + "," + other.URL}).status(t.Context())
+	require.ErrorContains(t, err, mistyped.URL+" is not a conductor")
+}
