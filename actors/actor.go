@@ -366,7 +366,7 @@ func (a *nodeActor) outcome(c actor.Context, o *outcome) {
 	}
 	d, err := a.step(node.Meta{}, o.msg)
 	if err != nil {
-		a.f.cfg.Logger.Error("an outcome does not fit its node", "node", a.uuid, "msg", o.msg.MsgName(), "error", err)
+		a.f.cfg.Logger.Error("an outcome does not fit its node", "node", a.uuid, "op", o.msg.MsgName(), "error", err)
 	}
 	decided := err == nil && d.Node != nil
 	if !decided || a.staggers(o.msg, d) || a.f.looksBeforeCut(a.n, o.msg, d) {

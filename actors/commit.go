@@ -325,7 +325,7 @@ func (a *nodeActor) retry(c actor.Context, p *pending, err error) {
 		pause := min(retryFirst<<min(p.o.tries, 6), retryMost)
 		p.o.tries++
 		if p.o.tries == 1 {
-			a.f.cfg.Logger.Warn("an outcome could not be stored, trying again", "node", a.uuid, "msg", p.o.msg.MsgName(), "error", err)
+			a.f.cfg.Logger.Warn("an outcome could not be stored, trying again", "node", a.uuid, "op", p.o.msg.MsgName(), "error", err)
 		}
 		a.later(pause, p.o)
 	}

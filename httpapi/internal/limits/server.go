@@ -163,7 +163,7 @@ func (l *serverLog) Printf(format string, args ...any) {
 		l.log.Warn("a client seems not to trust the API's certificate: if it is a deploy agent, name the CA in agent.api_ca_file", "detail", line, "see", `docs/reference/DEPLOYMENT.md, "TLS"`)
 		return
 	}
-	l.log.Debug("http", "msg", line)
+	l.log.Debug("http", "detail", line)
 }
 
 // refusesCertificate looks for a client's TLS alert about the certificate; crypto/tls exports no type for those. In TLS 1.3 OpenSSL sends
