@@ -63,7 +63,7 @@ func writeBackup(r *request) error {
 			return
 		}
 		s.cfg.Logger.Info("backup written", "revision", rev, "request_id", id, "remote", remote)
-		feed.Close()
+		_ = feed.Close() // a pipe always closes
 	}()
 	return nil
 }
