@@ -5,6 +5,7 @@ package demo
 
 import (
 	"bytes"
+	"errors"
 	"io"
 	"log/slog"
 	"net/http"
@@ -18,20 +19,29 @@ import (
 // handover is how long the takeover from a dead conductor may take.
 const handover = 15 * time.Second
 
+// maxRequest bounds the body that is kept for a repeat. It lies above the API's own limit, which is 96 MiB with a config drive.
+const maxRequest = 128 << 20
+
 // newBalancer passes each request to one of the conductors' addresses that answers.
 func newBalancer(hosts []string) http.Handler {
-	return &httputil.ReverseProxy{
+	proxy := &httputil.ReverseProxy{
 		Rewrite: func(r *httputil.ProxyRequest) {
 			r.SetXForwarded()
 			r.Out.URL.Scheme, r.Out.URL.Host = "http", hosts[0]
 		},
 		Transport:    patient{failover.New(sameHost{}, hosts)},
 		ErrorLog:     slog.NewLogLogger(slog.DiscardHandler, slog.LevelError), // each kill breaks the answers that are under way
-		ErrorHandler: reportNoAnswer,
+		ErrorHandler: reportFailure,
 	}
+	return http.MaxBytesHandler(proxy, maxRequest)
 }
 
-func reportNoAnswer(w http.ResponseWriter, r *http.Request, err error) {
+func reportFailure(w http.ResponseWriter, r *http.Request, err error) {
+	if _, tooLarge := errors.AsType[*http.MaxBytesError](err); tooLarge {
+		http.Error(w, "the request is larger than any that a conductor takes", http.StatusRequestEntityTooLarge)
+		return
+	}
+
 	status := http.StatusBadGateway // the change may have been made
 	if r.Method == http.MethodGet {
 		status = http.StatusServiceUnavailable
@@ -52,13 +62,11 @@ func (sameHost) RoundTrip(r *http.Request) (*http.Response, error) {
 type patient struct{ next http.RoundTripper }
 
 func (p patient) RoundTrip(r *http.Request) (*http.Response, error) {
-	var body []byte
-	if r.Body != nil {
-		var err error
-		if body, err = io.ReadAll(r.Body); err != nil {
-			return nil, err
-		}
+	body, err := readBody(r)
+	if err != nil {
+		return nil, err
 	}
+
 	end := time.Now().Add(handover)
 	for {
 		out := r.Clone(r.Context())
@@ -77,6 +85,13 @@ func (p patient) RoundTrip(r *http.Request) (*http.Response, error) {
 			return nil, r.Context().Err()
 		}
 	}
+}
+
+func readBody(r *http.Request) ([]byte, error) {
+	if r.Body == nil {
+		return nil, nil
+	}
+	return io.ReadAll(r.Body)
 }
 
 // deservesRepeat reports whether a request has failed without an effect. res is nil if no answer came.

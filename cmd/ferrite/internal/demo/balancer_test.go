@@ -6,6 +6,7 @@ package demo
 import (
 	"fmt"
 	"io"
+	"math/rand/v2"
 	"net/http"
 	"net/http/httptest"
 	"strings"
@@ -60,6 +61,13 @@ func TestTheBalancerRepeatsNoChangeThatMayBeDone(t *testing.T) {
 
 	host := balance(t, dying, echo)
 	assert.Equal(t, "200 "+host+" ", send(t, http.MethodGet, host, ""))
+}
+
+func TestTheBalancerKeepsNoEndlessRequest(t *testing.T) {
+	body := io.LimitReader(rand.NewChaCha8([32]byte{}), maxRequest+1)
+	answer := httptest.NewRecorder()
+	newBalancer([]string{balance(t, echo)}).ServeHTTP(answer, httptest.NewRequest(http.MethodPost, "/v1/nodes", body))
+	assert.Equal(t, http.StatusRequestEntityTooLarge, answer.Code)
 }
 
 func TestTheBalancerWaitsOutATakeover(t *testing.T) {
