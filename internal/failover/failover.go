@@ -124,7 +124,7 @@ func (t *transport) isFinal(q *http.Request, r *http.Response, s *server) bool {
 	read := q.Method == http.MethodGet
 	unavailable := r.StatusCode == http.StatusServiceUnavailable
 	staleRead := read && isStale(r.Header) && !isStale(q.Header)
-	refusedWrite := !read && unavailable && r.Header.Get(headerUnchanged) != ""
+	refusedWrite := !read && Declined(q, r)
 
 	// A ready server refuses for a reason that the others share, such as overload.
 	if staleRead || refusedWrite && t.healthOf(q.Context(), q.URL, s) != ready {
@@ -140,6 +140,12 @@ func (t *transport) isFinal(q *http.Request, r *http.Response, s *server) bool {
 
 	t.current.Store(s)
 	return true
+}
+
+// Declined reports whether a server was unavailable for q, and q has had no effect.
+func Declined(q *http.Request, r *http.Response) bool {
+	unchanged := q.Method == http.MethodGet || r.Header.Get(headerUnchanged) != ""
+	return r.StatusCode == http.StatusServiceUnavailable && unchanged
 }
 
 // advance moves on from s, unless another request has done so.

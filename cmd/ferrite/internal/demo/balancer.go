@@ -96,10 +96,8 @@ func readBody(r *http.Request) ([]byte, error) {
 
 // deservesRepeat reports whether a request has failed without an effect. res is nil if no answer came.
 func deservesRepeat(r *http.Request, res *http.Response) bool {
-	read := r.Method == http.MethodGet
 	if res == nil {
-		return read
+		return r.Method == http.MethodGet
 	}
-	unchanged := read || res.Header.Get("Ferrite-Unchanged") != ""
-	return res.StatusCode == http.StatusServiceUnavailable && unchanged
+	return failover.Declined(r, res)
 }
