@@ -161,6 +161,7 @@ func TestNamesThatAreLost(t *testing.T) {
 		if got := w.nets(); got != "0/1 0/25 0/0 25/25" || w.f.Stats().SubnetsDown != 1 {
 			t.Errorf("failing nodes of nodes: %s, %d networks down", got, w.f.Stats().SubnetsDown)
 		}
+		until(t, "its beginning to be told", func() bool { return len(w.subnetEvents()) == 1 })
 		d.set(func() { d.out = false })
 		w.rounds(2, ids)
 		if got := w.nets(); got != "0/1 0/25 0/0 0/25" || w.f.Stats().SubnetsDown != 0 {

@@ -94,6 +94,7 @@ func TestASubnetThatFailsIsNotItsMachines(t *testing.T) {
 				t.Errorf("node %d is not known to be silent, in %q", i, w.f.Sweep().Net(n))
 			}
 		}
+		until(t, "its beginning to be told", func() bool { return len(w.subnetEvents()) == 1 })
 		ms[0].set(func() { ms[0].readErr, ms[0].power = nil, node.PowerOn }) // the first one is back, and not as it was
 		w.rounds(2, ids)
 		w.wait(ids[0], "followed in the outage", func(n *node.Node) bool { return n.PowerState == node.PowerOn })
