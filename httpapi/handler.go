@@ -17,6 +17,7 @@ import (
 	"ferrite/httpapi/internal/replica"
 	"ferrite/httpapi/internal/router"
 	"ferrite/inventory/wire"
+	"ferrite/node"
 )
 
 // Handler answers one request.
@@ -166,11 +167,20 @@ func (s *Server) answer(r *request) error {
 	return r.handle()
 }
 
+// errAbandoned refuses a change whose client may have gone on through another conductor, so that it would undo later ones.
+var errAbandoned = &node.Error{
+	Op: "request", Kind: node.Unavailable, Outcome: node.NotDone,
+	Text: "The request was not carried out, because it has waited for long, and its client has closed the connection. Send it again.",
+}
+
 // handle runs the handler of an authorized request, in a work slot.
 func (r *request) handle() (err error) {
 	r.slot, err = r.s.gate.Enter(r.rank(), r.s.cfg.ReadWait)
 	if err != nil {
 		return err
+	}
+	if !r.ctx.IsGet() && r.conn.Abandoned() {
+		return errAbandoned
 	}
 	if err := r.checkIfMatch(); err != nil {
 		return err
