@@ -42,11 +42,11 @@ func reportFailure(w http.ResponseWriter, r *http.Request, err error) {
 		return
 	}
 
-	status := http.StatusBadGateway // the change may have been made
 	if r.Method == http.MethodGet {
-		status = http.StatusServiceUnavailable
+		http.Error(w, "no conductor of the demo answers: "+err.Error(), http.StatusServiceUnavailable)
+		return
 	}
-	http.Error(w, "no conductor of the demo answers: "+err.Error(), status)
+	http.Error(w, "the change may have been made, so look before you repeat it. No answer came from "+err.Error(), http.StatusBadGateway)
 }
 
 // sameHost shows a conductor the address that the client has used, so that links and sign-ins outlive that conductor.

@@ -57,7 +57,7 @@ func TestTheBalancerLeavesAFrozenConductor(t *testing.T) {
 
 func TestTheBalancerRepeatsNoChangeThatMayBeDone(t *testing.T) {
 	dying := func(_ http.ResponseWriter, _ *http.Request) { panic(http.ErrAbortHandler) }
-	assert.Contains(t, send(t, http.MethodPost, balance(t, dying, echo), "new"), "502 no conductor")
+	assert.Contains(t, send(t, http.MethodPost, balance(t, dying, echo), "new"), "502 the change may have been made")
 
 	host := balance(t, dying, echo)
 	assert.Equal(t, "200 "+host+" ", send(t, http.MethodGet, host, ""))

@@ -32,6 +32,9 @@ func (c *demoCluster) showRestores(reported <-chan struct{}) {
 		_, conductor, _ := strings.Cut(h.Publisher, ".")
 		name := ui.StringField(h.Data, "name")
 		c.d.say("  NATS: %-36s %s on %s", ui.Plain(h.Event), ui.Plain(name), ui.Plain(conductor))
+		if strings.HasSuffix(h.Event, ".error") {
+			c.d.say("        %s", ui.Plain(ui.StringField(h.Data, "last_error")))
+		}
 		return nil
 	})
 	if err != nil {
