@@ -33,11 +33,11 @@ func (f viewpoint) facts(n *node.Node, m node.Msg) node.Facts {
 	x.Shared = f.cfg.Machines.Shared(n)
 	x.BootServers = f.bootServers(n)
 	x.Unconfirmed = f.unconfirmed(n, x.Trust)
-	x.DrawsDeployments = f.cfg.HasFeature == nil || f.cfg.HasFeature(clusterversion.DeploymentURLs)
-	x.NotesParents = f.cfg.HasFeature == nil || f.cfg.HasFeature(clusterversion.OffWithParent)
-	x.NotesPasswords = f.cfg.HasFeature == nil || f.cfg.HasFeature(clusterversion.BMCPasswords)
-	x.SparesUpdates = f.cfg.HasFeature == nil || f.cfg.HasFeature(clusterversion.BrokenUpdates)
-	x.TimesErrors = f.cfg.HasFeature == nil || f.cfg.HasFeature(clusterversion.ErrorTimes)
+	x.DrawsDeployments = f.has(clusterversion.DeploymentURLs)
+	x.NotesParents = f.has(clusterversion.OffWithParent)
+	x.NotesPasswords = f.has(clusterversion.BMCPasswords)
+	x.SparesUpdates = f.has(clusterversion.BrokenUpdates)
+	x.TimesErrors = f.has(clusterversion.ErrorTimes)
 	if x.Shared == "" {
 		x.Unsure = f.cfg.Machines.Unsure()
 	}

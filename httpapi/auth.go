@@ -55,7 +55,7 @@ func (s *Server) signOuts() *signouts.Registry {
 	if c.TokenStore == nil {
 		return nil
 	}
-	return signouts.New(c.TokenStore, c.Lineage, func() bool { return c.Versions == nil || c.Versions.Has(clusterversion.SignOuts) })
+	return signouts.New(c.TokenStore, c.Lineage, func() bool { return s.has(clusterversion.SignOuts) })
 }
 
 // admitSession refuses a session that has ended. It asks for the present, so that a sign-out holds from the next request on (A12).

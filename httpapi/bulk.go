@@ -172,13 +172,10 @@ func (r *request) prepareJob(job *inventory.Job, body string, args map[string]an
 	if err := parseJobOptions(&job.Spec, args); err != nil {
 		return err
 	}
-	if err := r.requireJobsReason(job.Spec, body); err != nil {
-		return err
-	}
 	if err := r.requireJobsRisk(job.Spec, body); err != nil {
 		return err
 	}
-	r.setPace(&job.Spec, args)
+	setPace(&job.Spec, args)
 	job.UUID = uuid.NewString()
 	if v := args["uuid"]; v != nil { // lets a client repeat a POST whose answer was lost
 		id, _ := v.(string)

@@ -55,19 +55,11 @@ func deploymentIn(spec inventory.JobSpec, body string) (*instance.Request, error
 }
 
 // authorizeDeploymentJob refuses a token with access rules: they are not stored with the job, and checkJobCalls covers only one route (J4).
-// It also refuses a job that another member could not run.
 func (r *request) authorizeDeploymentJob(spec inventory.JobSpec, body string) error {
-	q, _ := deploymentIn(spec, body)
-	if q == nil {
-		return nil
-	}
-	if r.calls.Limited() {
+	if q, _ := deploymentIn(spec, body); q != nil && r.calls.Limited() {
 		return refuse(node.Forbidden, "A token with access rules cannot deploy by a job: send one request for each node.")
 	}
-
-	ctx, cancel := r.waitContext()
-	defer cancel()
-	return r.s.site.RequireVersion(ctx, *q)
+	return nil
 }
 
 // bindToSeen limits a new job to the machines in use that its creator has seen (J7). in is the request that creates it.
@@ -85,8 +77,7 @@ func (r *request) bindToSeen(spec *inventory.JobSpec, in map[string]any, targets
 	machines.Skips = func(n *node.Node) bool { return !q.Seen.Covers(n) }
 	err = spec.CountInUse(math.MaxInt, targets, machines)
 	spec.ExpectInUse = cmp.Or(stated, new(len(q.Seen)))
-	versions := r.s.cfg.Versions
-	spec.OnlySeen = stated == nil && (versions == nil || versions.Has(clusterversion.UnstatedCount))
+	spec.OnlySeen = stated == nil && r.s.has(clusterversion.UnstatedCount)
 	return err
 }
 

@@ -9,7 +9,6 @@ import (
 	"sync"
 
 	"ferrite/httpapi/internal/loss"
-	"ferrite/internal/clusterversion"
 	"ferrite/internal/errcode"
 	"ferrite/internal/shared/pace"
 	"ferrite/inventory"
@@ -17,7 +16,7 @@ import (
 )
 
 // setPace settles the window of a job whose options have been read. DefaultPace says that it has inherited no pace from a first job.
-func (r *request) setPace(spec *inventory.JobSpec, in map[string]any) {
+func setPace(spec *inventory.JobSpec, in map[string]any) {
 	hasWindow, hasWaves := in["concurrency"] != nil, in["wave_size"] != nil
 	isChosen := hasWindow || spec.WaveSize > 0 || spec.MaxFailures >= 0
 	byWork := spec.DefaultPace && !isChosen && spec.Wait && !spec.DryRun
@@ -31,9 +30,7 @@ func (r *request) setPace(spec *inventory.JobSpec, in map[string]any) {
 	case hasWaves && spec.Concurrency >= pace.Usual: // a smaller one was chosen as a limit
 		spec.Concurrency = pace.Chosen(0, spec.WaveSize, spec.Concurrency).Window
 	}
-
-	versions := r.s.cfg.Versions
-	spec.DefaultPace = byWork && (versions == nil || versions.Has(clusterversion.JobPace))
+	spec.DefaultPace = byWork
 }
 
 // arrange puts the targets of a job with the default pace into their order, unless they are few.

@@ -12,17 +12,12 @@ import (
 	"ferrite/httpapi"
 )
 
-func TestJobsFreePlacesOnlyAfterTheUpgrade(t *testing.T) { // J9, L1
-	for upgraded, versions := range map[bool]httpapi.Versions{true: nil, false: unfinishedUpgrade{}} {
-		var jobs httpapi.Jobs
-		w := newWorld(t, func(c *httpapi.Config) {
-			withJobs(c)
-			c.Versions, jobs = versions, c.Jobs
-		})
-		w.seed()
-		w.want(202, "POST", "/v1/x/bulk", `{"selector":"*","verb":"power","target":"soft power off"}`)
-		require.Len(t, jobs.List(), 1)
-		assert.Equal(t, upgraded, jobs.List()[0].Spec.DefaultPace)
-		assert.Equal(t, 64, jobs.List()[0].Spec.Concurrency)
-	}
+func TestAJobWithoutAPaceGetsTheDefault(t *testing.T) { // J9
+	var jobs httpapi.Jobs
+	w := newWorld(t, withJobs, func(c *httpapi.Config) { jobs = c.Jobs })
+	w.seed()
+	w.want(202, "POST", "/v1/x/bulk", `{"selector":"*","verb":"power","target":"soft power off"}`)
+	require.Len(t, jobs.List(), 1)
+	assert.True(t, jobs.List()[0].Spec.DefaultPace)
+	assert.Equal(t, 64, jobs.List()[0].Spec.Concurrency)
 }

@@ -97,17 +97,6 @@ func TestACheckTakesItsNodeAsFreeAndNeedsTheSameRights(t *testing.T) {
 	assert.Equal(t, before, c.store.Applied())
 }
 
-func TestARebuildChoosesItsDiskOnlyAfterTheUpgrade(t *testing.T) { // L1
-	c := newImageCloud(t, func(c *httpapi.Config) { c.Versions = unfinishedUpgrade{} })
-	c.rewriteShared(func(n *node.Node) { n.ProvisionState = node.Active })
-	const path = "/v1/x/nodes/shared/rebuild"
-	before, admin := c.store.Applied(), c.as(sysAdmin)
-
-	c.want(200, "POST", path, `{"image":"os","dry_run":true}`, admin)
-	assert.Contains(t, c.want(409, "POST", path, `{"image":"os","root_disk":"S1"}`, admin).text, "root disk of a rebuild")
-	assert.Equal(t, before, c.store.Applied())
-}
-
 // stallingCatalog holds up one reading of the named images once it is armed.
 type stallingCatalog struct {
 	persistence.Store

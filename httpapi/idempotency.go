@@ -139,7 +139,7 @@ func (r *request) handleOnce() error {
 func (r *request) storeRefusal(refusal error) error {
 	e := r.refusalOf(refusal)
 	isVerdict := e.Status < http.StatusInternalServerError && e.Status != http.StatusTooManyRequests
-	if v := r.s.cfg.Versions; !isVerdict || v != nil && !v.Has(clusterversion.KeyedRefusals) {
+	if !isVerdict || !r.s.has(clusterversion.KeyedRefusals) {
 		return nil
 	}
 	return r.storeAlone(r.key.Refusal(e.Status, codeOf(refusal), shortened(e.Text)))

@@ -9,8 +9,6 @@ import (
 	"net/url"
 
 	"ferrite/httpapi/internal/loss"
-	"ferrite/internal/clusterversion"
-	"ferrite/inventory"
 	"ferrite/inventory/selector"
 	"ferrite/inventory/wire"
 	"ferrite/node"
@@ -95,18 +93,6 @@ func endReason(r *request) error {
 		}
 	}
 	return r.submit(n, m, http.StatusAccepted)
-}
-
-// requireJobsReason refuses a job that ends one reason while a conductor may run it that would end all.
-func (r *request) requireJobsReason(spec inventory.JobSpec, body string) error {
-	ends := spec.Verb == inventory.JobMaintenance && spec.Target == "off" && !spec.DryRun
-	if !ends || r.s.cfg.Versions == nil || reasonIn([]byte(body)) == "" {
-		return nil
-	}
-
-	ctx, cancel := r.waitContext()
-	defer cancel()
-	return r.s.cfg.Versions.Require(ctx, clusterversion.JobReason)
 }
 
 // selectedReasons returns the reasons for maintenance by which a job or a client has selected a node; nil = it has not.

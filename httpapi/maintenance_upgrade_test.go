@@ -17,23 +17,26 @@ import (
 // unfinishedUpgrade is a cluster that may still have members of the previous release.
 type unfinishedUpgrade struct{}
 
-func (unfinishedUpgrade) Has(f clusterversion.Feature) bool { return clusterversion.V6.Has(f) }
+func (unfinishedUpgrade) Has(f clusterversion.Feature) bool { return clusterversion.Floor.Has(f) }
 
 func (unfinishedUpgrade) Require(_ context.Context, f clusterversion.Feature) error {
 	return &node.Error{Kind: node.Conflict, Text: f.Name}
 }
 
-func TestOnlyAJobWaitsForTheUpgradeToEndOneReason(t *testing.T) { // G3, L1
+func TestAJobMayBreakAnUpdateOnlyAfterTheUpgrade(t *testing.T) { // L1
+	w := newWorld(t, withJobs, func(c *httpapi.Config) { c.Versions = unfinishedUpgrade{} })
+	w.seed()
+	w.want(409, "POST", "/v1/x/bulk", `{"selector":"*","verb":"power","target":"power off","args":{"allow_broken_update":true}}`)
+	w.want(202, "POST", "/v1/x/bulk", `{"selector":"*","verb":"power","target":"power off"}`)
+}
+
+func TestOnlyFerritesRouteEndsOneReason(t *testing.T) { // G3
 	const path = "/v1/nodes/" + sampleNode
-	w := newWorld(t, func(c *httpapi.Config) {
-		withJobs(c)
-		c.Versions = unfinishedUpgrade{}
-	})
+	w := newWorld(t)
 	w.seed()
 	w.want(202, "PUT", path+"/maintenance", `{"reason":"DIMM"}`)
 	w.want(202, "PUT", path+"/maintenance", `{"reason":"switch"}`, "Ferrite-Batch: 1")
 
-	w.want(409, "POST", "/v1/x/bulk", `{"selector":"*","verb":"maintenance","target":"off","args":{"reason":"switch"}}`)
 	w.want(202, "POST", "/v1/x/nodes/"+sampleNode+"/maintenance/end", `{"reason":"switch"}`)
 	assert.Equal(t, "DIMM", w.want(200, "GET", path, "").get("maintenance_reason"))
 

@@ -93,8 +93,6 @@ type Facts struct {
 	CleanSteps        []StepSpec      // automated cleaning
 	Runbook           CleaningRunbook // replaces them; known for SetProvision and during tear down
 	Disks             []any           // of the inventory; known only where the rules need them, and the node has no record of its disks
-	RemembersTenants  bool            // has no effect; 0.7.0 has exported it
-	NoGaveUpNote      bool            // SyncSample: the cluster's version does not allow NoteGaveUp yet
 	DrawsDeployments  bool            // the cluster's version allows DeploymentIDKey
 	NotesParents      bool            // the cluster's version allows OffWithParent
 	NotesPasswords    bool            // the cluster's version allows NewerPasswordKey

@@ -26,7 +26,6 @@ type Machine struct {
 	Disks       []any // of its inventory; nil = not known
 
 	DisksArePresent bool // they are from the running agent instead
-	ComparesDisks   bool // a repeated deployment may spell its root disk in another way, or leave it out
 
 	// Root foresees the disk of a node's image from the conductor's record, and whether it has the last image. The disk is
 	// nil if that is not certain. Without the function, the agent's own rule is applied to Disks.

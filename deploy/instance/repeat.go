@@ -129,7 +129,7 @@ func (q Request) checkRepeat(image Image, m Machine) error {
 	if !q.Abridged {
 		fields = append(fields, differences(first, q.digests())...)
 	}
-	if m.ComparesDisks && m.hasSystemOn(q.RootDisk) {
+	if m.hasSystemOn(q.RootDisk) { // a repeat may spell its root disk in another way, or leave it out
 		fields = slices.DeleteFunc(fields, func(field string) bool { return field == "root_disk" })
 	}
 	if len(fields) == 0 {

@@ -83,13 +83,9 @@ func TestARebuildWritesTheNamedDiskOrRefuses(t *testing.T) { // D3
 
 func TestARepeatMayNameItsDiskInAnotherWay(t *testing.T) {
 	m := onBootDisk()
-	_, err := Request{RootDisk: "BOOT"}.Plan(tiny, m)
-	require.ErrorContains(t, err, "differs in root_disk;", "as a member of 0.8.0 would answer")
-
-	m.ComparesDisks = true
 	requireUnchanged(t, Request{RootDisk: "BOOT"}, m)
 	requireUnchanged(t, Request{}, m)
-	_, err = Request{RootDisk: "DATA"}.Plan(tiny, m)
+	_, err := Request{RootDisk: "DATA"}.Plan(tiny, m)
 	require.ErrorContains(t, err, "differs in root_disk;")
 
 	m.DriverInternalInfo = nil // as after Ironic's verb

@@ -38,21 +38,11 @@ type Feature struct {
 	Needs Version
 }
 
-// JobPace stores optional fields in a job's record. A member of 0.8.0 would ignore them, and run the job at another pace.
-var JobPace = Feature{Name: "letting jobs choose their pace by their work", Needs: V7}
-
-// JobReason lets a job name the reason for maintenance that it ends. A member of 0.8.0 would end all reasons.
-var JobReason = Feature{Name: "ending one reason for maintenance in a job", Needs: V7}
-
 // OffWithParent stores that a child went off with its parent. A member of 0.8.0 would drop that at its next commit.
 var OffWithParent = Feature{Name: "remembering that a child went off with its parent", Needs: V7}
 
 // BMCPasswords changes the passwords of BMCs. A member of 0.8.0 could not continue such an operation, and would log in beside it.
 var BMCPasswords = Feature{Name: "changing the password of a BMC", Needs: V7}
-
-// RebuildDisk lets a rebuild name its disk, and compares root disks instead of their spellings. A member of 0.8.0 would
-// fail such a job, and call the same deployment different.
-var RebuildDisk = Feature{Name: "choosing the root disk of a rebuild", Needs: V7}
 
 // BMCMACs stores the MAC address of a BMC whose machine has no other identity. A member of 0.9.0 would drop it, and end a stop that
 // rests on it. A restore keeps it, like the machine's other values.

@@ -11,8 +11,7 @@ import (
 	"ferrite/node"
 )
 
-// formerHintsKey is a key under node.DeployedKey, which the next image replaces. Only root_disk changes the hints of a
-// rebuild, so it is not stored below cluster version 7.
+// formerHintsKey is a key under node.DeployedKey, which the next image replaces.
 const formerHintsKey = "former_root_device"
 
 // stepWithChanges decides a provision request that brings changes of its node. The rules of a PATCH judge the changes, and those of the

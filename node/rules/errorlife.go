@@ -62,7 +62,7 @@ func (s *step) clearSyncError() {
 
 // gaveUpNote returns the kind of error with which the power sync gives up. It inherits the life of one that it replaces.
 func (s *step) gaveUpNote() node.NoteKind {
-	if s.env.Facts.NoGaveUpNote || s.hasFreshError() {
+	if s.hasFreshError() {
 		return node.NoNote
 	}
 	return node.NoteGaveUp

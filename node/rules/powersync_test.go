@@ -155,13 +155,11 @@ func TestAnOutdatedReadingEndsNoPowerFailure(t *testing.T) { // P3
 }
 
 func TestOnlyThePowerSyncsOwnErrorGoesAtOnce(t *testing.T) { // P13
-	for name, c := range map[string]struct{ oldCluster, afterRequest, cleared bool }{
-		"its own":                   {cleared: true},
-		"beside an older conductor": {oldCluster: true},
-		"it replaces a request's":   {afterRequest: true},
+	for name, c := range map[string]struct{ afterRequest, cleared bool }{
+		"its own":                 {cleared: true},
+		"it replaces a request's": {afterRequest: true},
 	} {
 		r := installed(t, node.Active)
-		r.env.Facts.NoGaveUpNote = c.oldCluster
 		r.n.PowerState, r.n.SyncFails = node.PowerOn, r.env.Policy.MaxRetries
 		if c.afterRequest {
 			r.send(node.SetPower{Target: node.PowerOff})

@@ -15,7 +15,6 @@ import (
 	"ferrite/httpapi/internal/namedimages"
 	"ferrite/httpapi/internal/quota"
 	"ferrite/httpapi/policy"
-	"ferrite/internal/clusterversion"
 	"ferrite/node"
 	"ferrite/openstack/keystone"
 	"ferrite/persistence"
@@ -30,7 +29,6 @@ type Site struct {
 	Preflight *preflight.Checker
 	Images    namedimages.Catalog
 	Quota     *quota.Quota
-	Versions  Versions // nil = all features may be used
 
 	Served     func(*node.Node) error // nil if a live conductor has the node's group and drivers
 	AutoCleans func(*node.Node) bool
@@ -41,12 +39,6 @@ type Site struct {
 	FailFlows    bool
 
 	installations limits.Turns[string] // by node UUID
-}
-
-// Versions says which features the cluster may use (L1).
-type Versions interface {
-	Has(clusterversion.Feature) bool
-	Require(context.Context, clusterversion.Feature) error
 }
 
 // Commands hands a message to its node's owner.

@@ -13,7 +13,6 @@ import (
 
 	"ferrite/deploy/instance"
 	"ferrite/httpapi/policy"
-	"ferrite/internal/clusterversion"
 	"ferrite/internal/errcode"
 	"ferrite/internal/hostaddr"
 	"ferrite/internal/rootdevice"
@@ -27,10 +26,6 @@ import (
 // PlanInstallation returns what a deployment or a rebuild would do to a node, and the message that does it. There is no message if the
 // answer is Unchanged.
 func (c Caller) PlanInstallation(ctx context.Context, n *node.Node, q instance.Request) (instance.Answer, node.SetProvision, error) {
-	if err := c.RequireVersion(ctx, q); err != nil {
-		return instance.Answer{}, node.SetProvision{}, err
-	}
-
 	plan, err := c.planInstance(ctx, n, q)
 	if err != nil {
 		return plan.Answer, node.SetProvision{}, CannotInstall(q, n, err)
@@ -55,15 +50,6 @@ func (c Caller) PlanInstallation(ctx context.Context, n *node.Node, q instance.R
 		m.Changes, err = c.instanceChanges(n, plan.Patch)
 	}
 	return plan.Answer, m, err
-}
-
-// RequireVersion refuses a request that not all members of the cluster may understand.
-func (s *Site) RequireVersion(ctx context.Context, q instance.Request) error {
-	choosesDisk := q.Rebuild && q.RootDisk != ""
-	if !choosesDisk || s.Versions == nil {
-		return nil
-	}
-	return s.Versions.Require(ctx, clusterversion.RebuildDisk)
 }
 
 // CannotInstall is the refusal of a deployment or a rebuild of one node.
@@ -102,8 +88,6 @@ func (c Caller) planInstance(ctx context.Context, n *node.Node, q instance.Reque
 		Node: n, WritesDisks: !skills.Pretends && !skills.Netboot, FromMemory: skills.Netboot, OwnSteps: skills.Install != nil,
 		Ports: persistence.Of[inventory.Port](c.Reader, n.UUID), Groups: persistence.Of[inventory.Portgroup](c.Reader, n.UUID),
 		Holder: func(ip netip.Addr) string { return c.holderOf(ip, n, q.Replaces) },
-
-		ComparesDisks: c.Versions == nil || c.Versions.Has(clusterversion.RebuildDisk),
 	}
 
 	asked := image.On(n)
