@@ -5,7 +5,6 @@ package enroll
 
 import (
 	"fmt"
-	"maps"
 	"net/netip"
 	"slices"
 
@@ -52,7 +51,7 @@ func (b addressBook) claim(ips []netip.Prefix, to holder) error {
 
 // release frees the addresses that a node gives up with its new network_data. Those of its instance stay.
 func (b addressBook) release(e *Enrolled, data map[string]any) {
-	kept := maps.Collect(hostaddr.Taken(data, e.InstanceInfo, e.formerNetwork()))
+	kept := hostaddr.Taken(data, e.InstanceInfo, e.formerNetwork())
 	for _, a := range hostaddr.Addresses(e.NetworkData) {
 		ip := a.IP.Addr()
 		if _, stays := kept[ip]; b[ip].uuid == e.UUID && !stays {

@@ -7,7 +7,6 @@ import (
 	"bytes"
 	"cmp"
 	"encoding/json"
-	"iter"
 	"net"
 	"net/netip"
 	"strconv"
@@ -132,20 +131,15 @@ func Held(networkData, instanceInfo map[string]any) []Address {
 	return append(Addresses(networkData), Addresses(OfInstance(nil, instanceInfo))...)
 }
 
-// Taken yields the addresses that no other node may get: those that are Held, and those of former, the network_data of an instance whose
+// Taken returns the addresses that no other node may get: those that are Held, and those of former, the network_data of an instance whose
 // teardown has failed. Each comes with what a refusal adds to the node's name.
-func Taken(networkData, instanceInfo, former map[string]any) iter.Seq2[netip.Addr, string] {
-	const mayRun = ", whose system may still run after a failed teardown: undeploy that node again, or choose another address"
-	return func(yield func(netip.Addr, string) bool) {
-		held := Held(networkData, instanceInfo)
-		for k, a := range append(held, Addresses(former)...) {
-			remark := ""
-			if k >= len(held) {
-				remark = mayRun
-			}
-			if !yield(a.IP.Addr(), remark) {
-				return
-			}
-		}
+func Taken(networkData, instanceInfo, former map[string]any) map[netip.Addr]string {
+	taken := map[netip.Addr]string{}
+	for _, a := range Addresses(former) {
+		taken[a.IP.Addr()] = ", whose system may still run after a failed teardown: undeploy that node again, or choose another address"
 	}
+	for _, a := range Held(networkData, instanceInfo) {
+		taken[a.IP.Addr()] = ""
+	}
+	return taken
 }

@@ -4,8 +4,8 @@
 package teardown
 
 import (
+	"context"
 	"strings"
-	"sync"
 
 	"ferrite/internal/config"
 	"ferrite/inventory"
@@ -19,29 +19,9 @@ import (
 const (
 	autoShare = 10 // one in so many machines in use may be torn down in an hour
 	autoLeast = 50
+
+	keptCounts = int(window/expiryEvery) + 1
 )
-
-// census remembers how many machines were in use during the last hour.
-type census struct {
-	mu     sync.Mutex
-	counts []int // one for each round of Limiter.Run, the oldest first
-}
-
-func (c *census) add(count int) {
-	c.mu.Lock()
-	defer c.mu.Unlock()
-	const kept = int(window/expiryEvery) + 1
-	c.counts = append(c.counts[max(len(c.counts)+1-kept, 0):], count)
-}
-
-func (c *census) oldest() (count int, known bool) {
-	c.mu.Lock()
-	defer c.mu.Unlock()
-	if len(c.counts) == 0 {
-		return 0, false
-	}
-	return c.counts[0], true
-}
 
 // Auto reports whether the limit is the default.
 func (l *Limiter) Auto() bool { return l.setting == config.Auto }
@@ -51,14 +31,24 @@ func (l *Limiter) Limit() int {
 	if !l.Auto() {
 		return l.setting
 	}
-	inUse, known := l.census.oldest()
-	if !known {
-		inUse = l.countInUse()
-	}
-	return min(max(inUse/autoShare, autoLeast), config.MostTeardowns)
+	return min(max(l.counts()[0]/autoShare, autoLeast), config.MostTeardowns)
 }
 
-// countInUse walks all nodes. The first count stands for the hour before the start, so it includes what was torn down in that hour.
+// counts returns the census. Until there is one, it counts what stands for the hour before the start: the machines in use, and those that
+// were torn down in that hour.
+func (l *Limiter) counts() []int {
+	if counts := l.census.Load(); counts != nil {
+		return *counts
+	}
+	count := l.countInUse()
+	for _, m := range l.Read().Machines {
+		if n, found := l.store.Node(m.Node); !found || !n.InUse() {
+			count++
+		}
+	}
+	return []int{count}
+}
+
 func (l *Limiter) countInUse() (count int) {
 	l.store.Nodes(nil, func(n *node.Node) bool {
 		if n.InUse() {
@@ -66,16 +56,20 @@ func (l *Limiter) countInUse() (count int) {
 		}
 		return true
 	})
-	if _, known := l.census.oldest(); known {
-		return count
-	}
-
-	for _, m := range l.Read().Machines {
-		if n, found := l.store.Node(m.Node); !found || !n.InUse() {
-			count++
-		}
-	}
 	return count
+}
+
+// takeCensus leaves the first count out while the replica may be behind, as on a new member.
+func (l *Limiter) takeCensus(ctx context.Context) {
+	ctx, cancel := context.WithTimeout(ctx, expiryEvery)
+	defer cancel()
+
+	if earlier := l.census.Load(); earlier != nil {
+		counts := append(*earlier, l.countInUse())
+		l.census.Store(new(counts[max(len(counts)-keptCounts, 0):]))
+	} else if _, err := l.store.ReadIndex(ctx); err == nil {
+		l.census.Store(new(l.counts()))
+	}
 }
 
 // exempts reports whether a request is none that the default limit counts.

@@ -57,16 +57,3 @@ func (l *Limiter) expire(ctx context.Context, firstSeen map[machine]time.Time) m
 	}
 	return next
 }
-
-// takeCensus leaves the first count out while the replica may be behind, as on a new member.
-func (l *Limiter) takeCensus(ctx context.Context) {
-	ctx, cancel := context.WithTimeout(ctx, expiryEvery)
-	defer cancel()
-
-	if _, known := l.census.oldest(); !known {
-		if _, err := l.store.ReadIndex(ctx); err != nil {
-			return
-		}
-	}
-	l.census.add(l.countInUse())
-}

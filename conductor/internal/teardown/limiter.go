@@ -11,6 +11,7 @@ import (
 	"math"
 	"math/rand/v2"
 	"strconv"
+	"sync/atomic"
 	"time"
 
 	"ferrite/internal/shared/fact"
@@ -33,8 +34,8 @@ type Commands interface {
 
 // Limiter applies one conductor's max_teardowns_per_hour to the cluster's count (T1).
 type Limiter struct {
-	setting int    // 0 = off, or config.Auto
-	census  census // only for config.Auto
+	setting int                   // 0 = off, or config.Auto
+	census  atomic.Pointer[[]int] // for config.Auto: the machines in use at each round of Run in the last hour, the oldest first
 	store   persistence.Store
 	log     *slog.Logger
 	record  *fact.One[Record]

@@ -245,9 +245,9 @@ func TestTheDefaultLimitIsATenthOfTheMachinesInUseBeforeTheHour(t *testing.T) {
 		assert.True(t, limited(r.undeploy(machines[70])))
 		time.Sleep(61 * time.Minute)
 		assert.Equal(t, 63, r.Limit())
-		assert.Len(t, r.census.counts, 181)
+		assert.Len(t, r.counts(), 181)
 
-		r.census.counts = []int{50_000}
+		r.census.Store(&[]int{50_000})
 		assert.Equal(t, 1000, r.Limit())
 	})
 }

@@ -152,13 +152,11 @@ func (c Caller) holderOf(ip netip.Addr, n *node.Node, except string) (name strin
 		if other.UUID == n.UUID || other.UUID == except || other.PlacedOwner != n.PlacedOwner {
 			return true
 		}
-		for taken, remark := range hostaddr.Taken(other.NetworkData, other.InstanceInfo, other.FormerNetwork()) {
-			if taken == ip && c.Require(policy.Must("node:get"), TargetOf(other)) == nil {
-				name = cmp.Or(other.Name, other.UUID) + remark
-				return false
-			}
+		remark, taken := hostaddr.Taken(other.NetworkData, other.InstanceInfo, other.FormerNetwork())[ip]
+		if taken && c.Require(policy.Must("node:get"), TargetOf(other)) == nil {
+			name = cmp.Or(other.Name, other.UUID) + remark
 		}
-		return true
+		return name == ""
 	})
 	return name
 }
