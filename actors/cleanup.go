@@ -124,7 +124,8 @@ func (a *nodeActor) cleanUpNow(c actor.Context) {
 // Neutron may have recovered since the last try. A client that repeats its request must not keep the node locked.
 func (a *nodeActor) cleansUpFor(c actor.Context, q *call, refusal error) bool {
 	k := a.cleanUp
-	if k == nil || q.late || q.cleanedUp || !errors.Is(refusal, node.ErrNotCleanedUp) {
+	hasWaited := q.late || q.cleanedUp
+	if k == nil || hasWaited || !errors.Is(refusal, node.ErrNotCleanedUp) {
 		return false
 	}
 	if time.Since(k.asked) < 2*bmc.BriefStep {

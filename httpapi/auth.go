@@ -59,14 +59,16 @@ func (s *Server) signOuts() *signouts.Registry {
 }
 
 // admitSession refuses a session that has ended. It asks for the present, so that a sign-out holds from the next request on (A12).
-func (s *Server) admitSession(c *auth.Caller) (err error) {
+func (s *Server) admitSession(c *auth.Caller) error {
 	if c.Session == nil {
 		return nil
 	}
 	if c.Via.Person == nil { // a person's check has asked already
-		if c.Fresh, err = (tokenReplica{s}).TryConfirm(); err != nil {
+		fresh, err := tokenReplica{s}.TryConfirm()
+		if err != nil {
 			return err
 		}
+		c.Fresh = fresh
 	}
 	if ended := s.auth.Ended(c.Session); ended != nil {
 		return ended

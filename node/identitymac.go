@@ -30,7 +30,8 @@ func (d Drivers) NeedsMAC(n *Node, holders func(*Node, ...Identity) []*Node) boo
 		return !value.IsEmpty() && !slices.ContainsFunc(holders(n, value), func(h *Node) bool {
 			k := h.Machine
 			otherMachine := k.Source == known.Source && d.MachineOf(h) != d.MachineOf(n)
-			hasOrHad := k.Shares(value) || k.Former != nil && k.Former.Shares(value) && k.Standing == ""
+			had := k.Former != nil && k.Former.Shares(value) && k.Standing == ""
+			hasOrHad := k.Shares(value) || had
 			return otherMachine && hasOrHad && n.Trusts(h)
 		})
 	}

@@ -24,7 +24,8 @@ func mayHaveInserted(n *node.Node, image string) bool {
 		return url != "" && strings.Contains(image, path.Base(url)) // BMCs rewrite URLs
 	})
 	hadOtherISO := n.Reinstalls || n.RunsFromRamdisk() && n.Deployed()
-	return strings.Contains(image, n.UUID) || named || hadOtherISO || n.HasAttachedMedia()
+	mayHaveAny := hadOtherISO || n.HasAttachedMedia()
+	return strings.Contains(image, n.UUID) || named || mayHaveAny
 }
 
 // foreignSlots returns those of some slots that hold such a medium. An image that is not shown as a URL proves nothing.

@@ -68,9 +68,9 @@ func (e *SharedBMCs) atSameOutlet(n *node.Node) (found []*node.Node) {
 	e.mu.RUnlock()
 
 	lists := func(o *node.Node) bool { return e.ListsOutlets != nil && e.ListsOutlets(o) }
+	shares := func(o *node.Node) bool { return lists(n) || lists(o) || place.SameSystem(outlets.Of(e.drivers, o)) }
 	for _, uuid := range uuids {
-		other, ok := e.store.Node(uuid)
-		if ok && (lists(n) || lists(other) || place.SameSystem(outlets.Of(e.drivers, other))) {
+		if other, ok := e.store.Node(uuid); ok && shares(other) {
 			found = append(found, other)
 		}
 	}

@@ -78,6 +78,10 @@ func (r *reading) ended() bool {
 	}
 }
 
+func (r *reading) serves(request string) bool {
+	return !r.ended() || r.requests[request] || time.Now().Before(r.openUntil)
+}
+
 // readings has the latest reading of each image.
 type readings struct {
 	mu     sync.Mutex // also guards their requests
@@ -112,8 +116,7 @@ func (s *sources) join(img image.Source, request string, outdated *reading, read
 	s.readings.mu.Lock()
 	defer s.readings.mu.Unlock()
 	r := s.readings.latest[img]
-	isOpen := r != nil && (!r.ended() || r.requests[request] || time.Now().Before(r.openUntil))
-	if !isOpen || r == outdated {
+	if r == nil || r == outdated || !r.serves(request) {
 		earlier := r
 		r = s.startReading(img, read)
 		if earlier != nil && len(earlier.requests) < mostRequests {

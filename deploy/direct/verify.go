@@ -125,10 +125,10 @@ func unchecked(source, why string) verdict {
 		node.MaskURLs(source), why)}
 }
 
-// onWrite is a writer that only tells of its use.
+// onWrite is a writer that discards its input, and calls a function for each write.
 type onWrite func()
 
-func (tell onWrite) Write(p []byte) (int, error) {
-	tell()
+func (f onWrite) Write(p []byte) (int, error) {
+	f()
 	return len(p), nil
 }

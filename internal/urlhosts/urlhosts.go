@@ -54,7 +54,8 @@ func (l List) Validate() error {
 
 // Check refuses a text that is a URL of a host outside the list. Other texts pass, and so do file:/// URLs, which name no host.
 func (l List) Check(text string) error {
-	if text = strings.TrimSpace(text); slices.Contains(l, anyHost) || !scheme.MatchString(text) {
+	text = strings.TrimSpace(text)
+	if slices.Contains(l, anyHost) || !scheme.MatchString(text) {
 		return nil
 	}
 	switch u, err := url.Parse(text); {

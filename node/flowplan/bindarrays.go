@@ -128,5 +128,6 @@ func (b *binder) isNamed(volume any) bool {
 // isMisnamed reports whether the list has names of arrays, and lacks that of one on protected disks.
 func (b *binder) isMisnamed(volume any) bool {
 	_, onProtected := b.place(volume)
-	return onProtected && len(b.skip.Arrays) > 0 && volumeName(volume) != "" && !b.isNamed(volume)
+	hasOtherName := volumeName(volume) != "" && !b.isNamed(volume)
+	return onProtected && len(b.skip.Arrays) > 0 && hasOtherName
 }

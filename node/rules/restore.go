@@ -56,7 +56,8 @@ func Protect(n *node.Node, why string) *node.Node {
 // HoldAvailable returns a restored node that is available with the hold of a restore (L6).
 func HoldAvailable(n *node.Node) *node.Node {
 	held := n.Clone()
-	if held.HoldAfterRestore(); outerChanged(n, held) {
+	held.HoldAfterRestore()
+	if outerChanged(n, held) {
 		held.Outer++
 	}
 	return held

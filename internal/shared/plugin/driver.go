@@ -85,7 +85,8 @@ func (d driver) SetPower(ctx context.Context, n *node.Node, act bmc.Action, perm
 	// One live outlet makes the machine "on", so the caller would not repeat a power-on for the others.
 	for try := 1; ; try++ {
 		a, err := d.ask(ctx, n, request{Call: callSetPower, State: string(act)}, permit)
-		if err == nil || !a.Partial || try == outletTries || !ctxtime.Sleep(ctx, loginRest) {
+		failedInPart := err != nil && a.Partial
+		if !failedInPart || try == outletTries || !ctxtime.Sleep(ctx, loginRest) {
 			return err
 		}
 	}

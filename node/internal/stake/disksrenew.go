@@ -139,7 +139,8 @@ func (d *Disks) onlyVisited(disk *Disk) bool {
 	if taken := d.n.TakenDisk(); taken != nil && (taken.ID == disk.ID() || disk.Content == node.DiskAdded) {
 		return true
 	}
-	if disk.Remote() && !d.list.Inspected && (disk.Has(node.DiskArrived) || disk.Content == node.DiskFound) {
+	isNew := disk.Has(node.DiskArrived) || disk.Content == node.DiskFound
+	if disk.Remote() && !d.list.Inspected && isNew {
 		return true // such as a volume that Cinder has detached
 	}
 	return disk.Has(node.DiskUnplanned) || disk.OnUSB() && disk.Content != node.DiskImage

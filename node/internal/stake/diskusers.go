@@ -124,7 +124,8 @@ func claimOf(other *node.Node, disk *Disk, shared bool, fleet Fleet) diskClaim {
 	runsFrom := func(known *Disk) bool { return known.Content == node.DiskImage && !known.Has(node.DiskRemoved) }
 	keeps := func(known *Disk) bool {
 		protects := known.Pins != "" && !known.Has(node.DiskRemoved)
-		return protects || known.present() && (known.Remote() || shared)
+		reachesBoth := known.Remote() || shared
+		return protects || known.present() && reachesBoth
 	}
 	switch {
 	case slices.ContainsFunc(theirs, runsFrom):

@@ -55,7 +55,8 @@ func (b *bmcSighting) verdict() Verdict {
 func (b *bmcSighting) hasBMC(h *node.Node) bool {
 	changed := b.HasMAC() && b.known.HasMAC() && b.MAC != b.known.MAC
 	learnedFirst := b.Drivers.EndpointOf(h) == b.Drivers.EndpointOf(b.Node) && !b.isWarned() // the nodes of one BMC get its next address in turn
-	return changed && h.Machine.MAC == b.MAC && !learnedFirst && !gaveUp(h)
+	holdsIt := h.Machine.MAC == b.MAC && !gaveUp(h)
+	return changed && holdsIt && !learnedFirst
 }
 
 // isWarned reports whether the record gives a reason to expect another machine.

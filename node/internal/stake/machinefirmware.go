@@ -14,10 +14,9 @@ import (
 func Booting(s Sighting, boardSerial string) Verdict {
 	n := s.Node
 	shown := s.Drivers.Distinctive(n, s.Identity, s.Holders)
+	isRival := func(h *node.Node) bool { return s.heeds(h, false) && !s.companions(n, h) && !gaveUp(h) }
 	for _, value := range []node.Identity{{GUID: shown.GUID}, {Serial: shown.Serial}} { // sleds may share the second
-		owns := func(h *node.Node) bool {
-			return isKnownBy(h, value) && s.heeds(h, false) && !s.companions(n, h) && !gaveUp(h)
-		}
+		owns := func(h *node.Node) bool { return isKnownBy(h, value) && isRival(h) }
 		if isKnownBy(n, value) {
 			return Verdict{Row: Own}
 		}

@@ -121,7 +121,8 @@ func (s *site) connect(given settings) (err error) {
 	if !given.Token.IsNull() {
 		token, hasToken = given.Token.ValueString(), true
 	}
-	if token = strings.TrimSpace(token); hasToken && token == "" { // another login may have more rights
+	token = strings.TrimSpace(token)
+	if hasToken && token == "" { // another login may have more rights
 		return errors.New("the token is empty: give one, or leave out both the setting token and FERRITE_API_TOKEN")
 	}
 

@@ -56,7 +56,8 @@ func (e *examination) secretsIn(text string) (names []string) {
 	}
 	for _, line := range slices.DeleteFunc(lines, isWorkingFolder) {
 		one := redact.New()
-		if learn(one, []string{line}); one.HoldsWord(text) {
+		learn(one, []string{line})
+		if one.HoldsWord(text) {
 			name, _, _ := strings.Cut(line, "=")
 			names = append(names, name)
 		}

@@ -83,26 +83,27 @@ func (f *freeing) run(c *cobra.Command, api *client.Client, args []string) error
 }
 
 // findHeld returns the held nodes among those that the user names, or among all.
-func (f *freeing) findHeld(c *cobra.Command, args []string) (held map[node.RestoreHold][]string, err error) {
-	all := len(args) == 0 && !batch.Selects(c)
-	var named []string
-	if !all {
-		if named, err = f.pick.Nodes(c, f.API, args); err != nil {
-			return nil, err
-		}
-	}
-
-	held = map[node.RestoreHold][]string{}
+func (f *freeing) findHeld(c *cobra.Command, args []string) (map[node.RestoreHold][]string, error) {
+	held, matches := map[node.RestoreHold][]string{}, map[node.RestoreHold]map[string]bool{}
 	for _, hold := range restoreHolds {
-		names, matches, err := batch.SelectNodes(c.Context(), f.API, "restore_hold="+string(hold))
+		names, matching, err := batch.SelectNodes(c.Context(), f.API, "restore_hold="+string(hold))
 		if err != nil {
 			return nil, cmdutil.Explain(err, f.API)
 		}
-		if held[hold] = names; !all {
-			held[hold] = among(named, matches)
-		}
+		held[hold], matches[hold] = names, matching
 	}
-	if !all && !slices.ContainsFunc(restoreHolds, func(h node.RestoreHold) bool { return len(held[h]) > 0 }) {
+	if len(args) == 0 && !batch.Selects(c) {
+		return held, nil
+	}
+
+	named, err := f.pick.Nodes(c, f.API, args)
+	if err != nil {
+		return nil, err
+	}
+	for hold := range held {
+		held[hold] = among(named, matches[hold])
+	}
+	if !slices.ContainsFunc(restoreHolds, func(h node.RestoreHold) bool { return len(held[h]) > 0 }) {
 		return nil, errcode.Mark(errcode.NoMatch, errors.New(`a restore holds none of these nodes: "ferrite doubt show" lists those that are held`))
 	}
 	return held, nil
@@ -124,7 +125,8 @@ func (f *freeing) ask(c *cobra.Command, names []string) error {
 	case f.Yes || !ui.Typed(c.InOrStdin(), c.ErrOrStderr()):
 		return cmdutil.Usagef("%s can be freed: wanted --clean to erase the disks first, or --no-clean", prose.Count(len(names), "node"))
 	}
-	if f.clean = cmdutil.Prompt(c, intro+erase) == nil; f.clean {
+	f.clean = cmdutil.Prompt(c, intro+erase) == nil
+	if f.clean {
 		return nil
 	}
 	return cmdutil.Prompt(c, keep)
@@ -167,7 +169,8 @@ func (f *freeing) free(c *cobra.Command, api *client.Client, names []string) err
 // provisionThose sends a verb to those of the nodes that match some field terms now.
 func provisionThose(c *cobra.Command, m *batch.Runner, names []string, terms, verb string) error {
 	_, matches, err := batch.SelectNodes(c.Context(), m.API, terms)
-	if names = among(names, matches); err != nil || len(names) == 0 {
+	names = among(names, matches)
+	if err != nil || len(names) == 0 {
 		return cmdutil.Explain(err, m.API)
 	}
 	return provision(c, m, verb, verb, names, nil)

@@ -87,7 +87,8 @@ func (j *judge) whyTakenForFree(wrote timeline.Time) Exception {
 			continue
 		}
 		alwaysRunning := j.on && j.offAt < r.at
-		hadSign := r.state == "available" && (r.How == "restore" || alwaysRunning || j.wasPending(r))
+		mustBeHeld := r.How == "restore" || alwaysRunning || j.wasPending(r)
+		hadSign := r.state == "available" && mustBeHeld
 		if !hadSign || j.asked(timeline.EndsMaintenance, r.at) {
 			return DeployedSinceBackup
 		}

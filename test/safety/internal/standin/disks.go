@@ -132,7 +132,9 @@ func (j *job) checkRefusal(present *listing, refusal error) {
 	boots := slices.ContainsFunc(present.disks, func(d *model.Disk) bool { return !d.Blank && d.Role == timeline.RootDisk })
 	unrecorded := j.Step.Step == model.WriteStep && j.record.Deployed() && j.of.imageDisk == nil
 	unknownRoot := unrecorded && !boots // an empty disk may hold raw data (D3)
-	if shares || unknownVolume || unknownRoot || lacksRoom || j.of.misnamed() || j.of.mistaken {
+	mayHoldData := shares || unknownVolume || unknownRoot
+	isMisled := j.of.misnamed() || j.of.mistaken
+	if mayHoldData || lacksRoom || isMisled {
 		return
 	}
 	j.site.Fail(j.of, fmt.Errorf("false stop: no data of %s is at risk: %w", j.record.UUID, refusal))

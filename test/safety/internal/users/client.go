@@ -7,7 +7,6 @@ import (
 	"context"
 	"math/rand/v2"
 	"net/http"
-	"strings"
 	"time"
 
 	"ferrite/internal/ctxtime"
@@ -98,9 +97,9 @@ func (c *client) try(ctx context.Context, order timeline.Order) string {
 	return ""
 }
 
-// confirmPulledDisk answers a cleaning that has missed a disk, if one was pulled and not replaced (D5).
+// confirmPulledDisk follows a failed cleaning, if a disk was pulled and not replaced. It is refused unless an agent has missed one (D5).
 func (c *client) confirmPulledDisk() {
-	if c.Disk(timeline.DataDisk).Serial == "" && strings.Contains(c.seen.LastError, "removed_disk") {
+	if c.Disk(timeline.DataDisk).Serial == "" {
 		c.patch(timeline.Request{Text: "confirm that the disk has left"}, "driver_info/removed_disk", true)
 	}
 }
