@@ -4,12 +4,14 @@
 package test
 
 import (
+	"fmt"
 	"net/http"
 	"net/http/httptest"
 	"regexp"
 	"strings"
 	"testing"
 
+	"github.com/chromedp/chromedp"
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
@@ -131,6 +133,22 @@ func TestEndingTheMaintenanceOfAMachineThatMayBeInUseAsksFirst(t *testing.T) {
 	p.click("Clear it anyway")
 	p.sees("body", "Clear maintenance: accepted")
 	assert.Equal(t, "false", s.field("r1n1", "maintenance"))
+}
+
+func TestALongDialogShowsItsButtonsOnALaptop(t *testing.T) {
+	s := newSite(t, 1).enroll(8, 8)
+	for i := range 8 {
+		s.call("PUT", fmt.Sprintf("nodes/r1n%d/maintenance", i+1), object{"reason": fmt.Sprint("ticket ", i)})
+	}
+
+	p := browse(t, s.url()+"/ui/")
+	p.do(chromedp.EmulateViewport(1280, 800))
+	p.sees("#connection", "live")
+	p.press("a", "m")
+	p.click("Free after a restore")
+	p.sees("dialog .error", "^r1n8")
+	p.audit("long-dialog")
+	assert.True(t, eval[bool](p, `$("dialog [type=submit]").getBoundingClientRect().bottom <= $("dialog").getBoundingClientRect().bottom`))
 }
 
 func TestAJobThatDoesNotWaitIsOnlyAccepted(t *testing.T) {
