@@ -5,6 +5,7 @@ package httpapi
 
 import (
 	"cmp"
+	"fmt"
 	"slices"
 	"sync"
 
@@ -92,8 +93,10 @@ func wavesOverlap(spec inventory.JobSpec, nodes int) bool {
 	reboots := spec.Verb == inventory.JobPower && node.PowerState(spec.Target).IsReboot()
 	takesDown := spec.Verb == inventory.JobProvision && slices.Contains([]string{node.VerbRebuild, "service"}, spec.Target)
 	restarts := reboots || takesDown || spec.UpdatesFirmware()
-	hasWaves := spec.WaveSize > 0 && nodes > spec.WaveSize
-	return restarts && hasWaves && spec.Interval == 0
+	if spec.WaveSize == 0 { // a narrow window is meant to keep machines up too, and has no pause
+		return restarts && cmp.Or(spec.Concurrency, pace.Usual) < min(nodes, pace.Usual)
+	}
+	return restarts && nodes > spec.WaveSize && spec.Interval == 0
 }
 
 // checkWaves refuses overlapping waves that restart several machines in use. in is the request for the job. plan is called only if
@@ -119,7 +122,11 @@ func checkWaves(spec inventory.JobSpec, in map[string]any, nodes int, plan func(
 	if restarted < 2 {
 		return nil
 	}
+	advice := "like --interval 10m, or the pause in the dashboard"
+	if spec.WaveSize == 0 {
+		advice = fmt.Sprintf("like --wave-size %d --interval 10m in place of --fanout", spec.Concurrency)
+	}
 	return errcode.Mark(errcode.NoInterval, invalid("Nothing was started: the waves restart %d machines in use, and need an interval. "+
 		"A wave ends before its systems have booted, so all could be down together. "+
-		"Give the time that a machine needs to be back in service, like --interval 10m, or the pause in the dashboard.", restarted))
+		"Give the time that a machine needs to be back in service, %s.", restarted, advice))
 }

@@ -60,7 +60,8 @@ func showPlan(r *request) error {
 	if err != nil {
 		return err
 	}
-	if args["wave_size"] != nil && plan.Refusal == "" { // a dialog asks for the losses before its user has chosen the pace
+	hasPace := args["wave_size"] != nil || args["concurrency"] != nil // a dialog asks for the losses before its user has chosen one
+	if hasPace && plan.Refusal == "" {
 		if err := checkWaves(spec, args, len(targets), func() (*loss.Plan, error) { return plan, nil }); err != nil {
 			_, plan.Refusal = r.statusOf(err)
 		}

@@ -114,10 +114,18 @@ func TestAWaitEndsForANodeThatNeedsAPersonAndOutlastsAFullLimit(t *testing.T) {
 		"rebuild n[1-2] --wave-size 1 --yes",
 		"rebuild n[1-2] --image b --wave-size 1 --yes",
 		"rebuild n[1-2] --image b --wave-size 1 --dry-run",
+		"power reboot n[1-2] --fanout 1 --yes",
+		"power reboot n[1-2] --fanout 1 --watch",
+		"power reboot n[1-2] --fanout 1 --detach",
+		"rebuild n[1-2] --fanout 1 --yes",
+		"rebuild n[1-2] --image b --fanout 1 --yes",
 	} {
 		assert.Regexp(t, "(?s)^1\n.*restart 2 machines in use, and need an interval", transcript("node "+line), line)
 	}
-	for _, line := range []string{"reboot n[1-2] --wave-size 1 --interval 1m", "reboot n[1-2] --wave-size 2", "reboot n[2-3] --wave-size 1", "off n[1-2] --wave-size 1"} {
+	for _, line := range []string{
+		"reboot n[1-2] --wave-size 1 --interval 1m", "reboot n[1-2] --wave-size 2", "reboot n[2-3] --wave-size 1", "off n[1-2] --wave-size 1",
+		"reboot n[1-2] --fanout 2", "reboot n[2-3] --fanout 1", "reboot n[1-2] --fanout 1 --wave-size 2", "off n[1-2] --fanout 1",
+	} {
 		succeeds(t, "node power "+line+" --dry-run")
 	}
 

@@ -35,6 +35,7 @@ A change of more than 50 nodes runs as a job in the cluster (see "ferrite job"):
 type jobFlags struct {
 	Pace
 	Select
+	fanout         int // 0 = not given
 	dryRun, detach bool
 	required       bool // a flag was given that only a job can honor
 

@@ -79,8 +79,8 @@ func (m *Runner) BindPace(c *cobra.Command) {
 func (m *Runner) pace(usual int) pace.Pace {
 	j := &m.job
 	awaits := (m.Wait || j.detach) && !j.dryRun
-	if m.fanout > 0 || j.isSet() || !awaits {
-		return pace.Chosen(m.fanout, j.waveSize, max(usual, pace.Usual))
+	if j.fanout > 0 || j.isSet() || !awaits {
+		return pace.Chosen(j.fanout, j.waveSize, max(usual, pace.Usual))
 	}
 	p := pace.For(j.request.Verb, j.request.Target)
 	p.Window = max(p.Window, usual)
@@ -92,7 +92,7 @@ func (m *Runner) concurrency() int {
 	if own := m.pace(m.Window); own != m.pace(0) {
 		return own.Window
 	}
-	return m.fanout
+	return m.job.fanout
 }
 
 // Paces reports whether one of the flags of BindPace, other than --select, was given.

@@ -94,8 +94,8 @@ func (m *Runner) gather(c *cobra.Command, what string, names []string, read func
 	for i, name := range names {
 		indexOf[name] = i
 	}
-	p := pace.Chosen(m.fanout, 0, recordsAtOnce)
-	if m.ReadsBMCs && m.fanout == 0 {
+	p := pace.Chosen(m.job.fanout, 0, recordsAtOnce)
+	if m.ReadsBMCs && m.job.fanout == 0 {
 		p = pace.LongReadings()
 	}
 	never := func([]string) bool { return false } // after an interrupt, each node fails at once

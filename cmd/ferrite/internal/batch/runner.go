@@ -54,7 +54,6 @@ type Runner struct {
 
 	outage
 	flags   *pflag.FlagSet
-	fanout  int           // 0 = not given
 	timeout time.Duration // of each node, waiting included; 0 = none
 	flights flights
 	watch   bool // print each change of an awaited node
@@ -96,7 +95,7 @@ func (m *Runner) Bind(c *cobra.Command) {
 
 func (m *Runner) bindFanout(c *cobra.Command) {
 	m.flags = c.Flags()
-	m.flags.IntVar(&m.fanout, "fanout", 0, "how many nodes at once (default: as suits the work)")
+	m.flags.IntVar(&m.job.fanout, "fanout", 0, "how many nodes at once (default: as suits the work)")
 }
 
 // given reports whether the user has given a flag of Bind or BindRead.
@@ -105,8 +104,8 @@ func (m *Runner) given(flag string) bool { return m.flags != nil && m.flags.Chan
 // Check validates the flags.
 func (m *Runner) Check() error {
 	switch {
-	case m.given("fanout") && (m.fanout < 1 || m.fanout > pace.Most):
-		return cmdutil.Usagef("--fanout is %d: wanted 1 to %d", m.fanout, pace.Most)
+	case m.given("fanout") && (m.job.fanout < 1 || m.job.fanout > pace.Most):
+		return cmdutil.Usagef("--fanout is %d: wanted 1 to %d", m.job.fanout, pace.Most)
 	case m.timeout < 0:
 		return cmdutil.Usagef("--timeout is %s: wanted 0 (no limit) or more", m.timeout)
 	}
