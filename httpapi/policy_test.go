@@ -138,7 +138,8 @@ func TestPolicyRolesFile(t *testing.T) {
 	assert.Equal(t, "system member (operator)", w.want(200, "GET", "/v1/x/policy/explain?user=bob&verb=power&node=n", "", ann).get("has"))
 
 	write(roles, "bob:raeder\n*:admin\n")
-	w.want(403, "GET", "/v1/nodes", "", bob)
+	assert.Contains(t, w.want(403, "GET", "/v1/nodes", "", bob).text, roles+": line 1 gives")
+	assert.NotContains(t, w.want(401, "GET", "/v1/nodes", "", basic("bob", "wrong")).text, "roles_file")
 	write(roles, "*:reader\n")
 	w.want(200, "GET", "/v1/nodes/n", "", cy)
 	w.want(403, "DELETE", "/v1/nodes/n", "", ann)

@@ -109,7 +109,7 @@ func (b *basic) Authenticate(c Credentials) (Caller, error) {
 	case !ok:
 		return Caller{}, basicRefusal(http.StatusUnauthorized, "Incorrect username or password")
 	}
-	return Caller{Principal: b.roles.of(user, time.Now()), User: user}, nil
+	return b.roles.admit(user)
 }
 
 func (b *basic) lookup(user string, arrived time.Time) (policy.Principal, bool) {

@@ -45,6 +45,13 @@ func (f *followedFile[T]) since(arrived time.Time) T {
 	return f.content
 }
 
+// failure says why the file could not be used at the last look; "" = it could.
+func (f *followedFile[T]) failure() string {
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	return f.logged
+}
+
 func (f *followedFile[T]) refresh() error {
 	info, err := os.Stat(f.name)
 	if err == nil && !isUnchanged(f.read, info) {

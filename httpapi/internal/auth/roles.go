@@ -6,10 +6,12 @@ package auth
 import (
 	"fmt"
 	"log/slog"
+	"net/http"
 	"time"
 
 	"ferrite/httpapi/policy"
 	"ferrite/internal/textfile"
+	"ferrite/inventory/wire"
 )
 
 // ReadRoles reads a file of user:role lines.
@@ -32,6 +34,18 @@ type rolesFile struct {
 
 func newRolesFile(name string, log *slog.Logger) *rolesFile {
 	return &rolesFile{followedFile[policy.Assignments]{setting: "roles_file", name: name, parse: ReadRoles, log: log}}
+}
+
+// admit returns the caller for a user whose credentials are right. While the file cannot be used, it refuses the user with the cause.
+func (f *rolesFile) admit(user string) (Caller, error) {
+	c := Caller{Principal: f.of(user, time.Now()), User: user}
+	if c.Principal.Role != policy.None {
+		return c, nil
+	}
+	if cause := f.failure(); cause != "" {
+		return c, &wire.Refusal{Status: http.StatusForbidden, Text: "Nobody has a role until this conductor's roles_file is corrected: " + cause + "."}
+	}
+	return c, nil
 }
 
 // of returns a user's principal for a request that arrived at a time.

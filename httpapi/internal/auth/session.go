@@ -37,7 +37,9 @@ type basicSessions struct {
 func (s *basicSessions) Authenticate(c Credentials) (Caller, error) {
 	if !hasPassword(c.Header) {
 		if user, stamp, ok := s.user(c.Header); ok {
-			return Caller{Principal: s.basic.roles.of(user, time.Now()), User: user, Private: true, Session: &stamp}, nil
+			caller, err := s.basic.roles.admit(user)
+			caller.Private, caller.Session = true, &stamp
+			return caller, err
 		}
 	}
 	return s.basic.Authenticate(c)
