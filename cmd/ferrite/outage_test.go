@@ -77,4 +77,5 @@ func TestEveryUnreachableAddressIsNamed(t *testing.T) {
 		out := transcript(command + " --api " + strings.Join(urls, ","))
 		assert.Equal(t, 2, strings.Count(out, "EOF"), out)
 	}
+	assert.Contains(t, transcript("node maintenance on n1 --api "+urls[0]), "as when a conductor stops. Check the outcome")
 }

@@ -11,6 +11,7 @@ import (
 	"io"
 	"net"
 	"net/http"
+	"net/url"
 	"slices"
 	"strings"
 	"syscall"
@@ -74,8 +75,12 @@ func Explain(err error, a *API) error {
 		return fmt.Errorf("%w: name the authority's PEM file with --ca-file or FERRITE_API_CA", err)
 	case isRefusedBelowAPI(err) && strings.HasPrefix(a.URL, "http://"): // as by a port that speaks https
 		return fmt.Errorf("%w Set --api or FERRITE_API, or load the admin.env that \"ferrite cluster init\" wrote", err)
-	case errors.Is(err, io.EOF) && strings.HasPrefix(a.URL, "http://"): // a proxy that speaks https may just hang up
-		return fmt.Errorf("%w: does the API speak https there? --api and FERRITE_API say where it is, now %s", err, WithoutPassword(a.URL))
+	case errors.Is(err, io.EOF) && errors.As(err, new(*url.Error)):
+		advice := "the connection ended without an answer, as when a conductor stops. Check the outcome of a change before you repeat it"
+		if strings.HasPrefix(a.URL, "http://") { // a proxy that speaks https may just hang up
+			advice += ". If no request gets an answer, try https in --api or FERRITE_API, now " + WithoutPassword(a.URL)
+		}
+		return fmt.Errorf("%w: %s", err, advice)
 	case isUnconfirmedRead(err):
 		return Reword(err, apiText(err)+` "ferrite cluster members" shows which conductors are missing`)
 	case strings.Contains(a.URL, ",") && allRefused(err):
