@@ -25,7 +25,7 @@ func TestWavesThatRestartMachinesInUseNeedAnInterval(t *testing.T) {
 		}
 		_, err := reboot(client.JobOptions{WaveSize: 1})
 		assert.Equal(t, errcode.NoInterval, client.CodeOf(err))
-		_, err = reboot(client.JobOptions{Concurrency: 2, Interval: 3600})
+		_, err = reboot(client.JobOptions{Concurrency: 2})
 		require.ErrorContains(t, err, "--wave-size 2 --interval", "only waves have a pause")
 
 		job, err := reboot(client.JobOptions{WaveSize: 1, Interval: 3600})
