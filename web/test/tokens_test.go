@@ -71,6 +71,7 @@ func TestTokensFromCreationToARestore(t *testing.T) {
 	s = newSite(t, 1, append(flags, "--data-dir", restored)...)
 	front.route(s.url())
 	p.do(chromedp.Reload())
+	p.signIn("operator")                                                         // a restore ends all sessions
 	p.sees("li.card", `ci.json\s+unconfirmed\s+Revoke[^]*may have been revoked`) // only an admin has the button Confirm
 	p.signOut()
 	p.signIn("admin")
