@@ -36,6 +36,7 @@ func (f viewpoint) facts(n *node.Node, m node.Msg) node.Facts {
 	x.DrawsDeployments = f.has(clusterversion.DeploymentURLs)
 	x.NotesParents = f.has(clusterversion.OffWithParent)
 	x.NotesPasswords = f.has(clusterversion.BMCPasswords)
+	x.NotesCopies = f.has(clusterversion.LateCopies)
 	x.SparesUpdates = f.has(clusterversion.BrokenUpdates)
 	x.TimesErrors = f.has(clusterversion.ErrorTimes)
 	if x.Shared == "" {

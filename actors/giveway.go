@@ -24,15 +24,16 @@ func (f *Fleet) endWait(n *node.Node) {
 	}
 }
 
-// tendStartup ends a power action's extra wait for a slow start when a power-off or a reboot waits. A flow keeps its time.
+// tendStartup ends a power action's extra wait, for a slow start or for a late command, when a request overrules it. A flow keeps its time.
 func (a *nodeActor) tendStartup() {
 	switches := a.n != nil && a.n.Intent != nil && a.n.Intent.IsPowerAction()
-	if switches && slices.ContainsFunc(a.requests.parked, stopsMachine) {
+	if switches && slices.ContainsFunc(a.requests.parked, a.overrules) {
 		a.f.endWait(a.n)
 	}
 }
 
-func stopsMachine(q *call) bool {
+// overrules reports whether a request is a power request, and not a power-on behind another start.
+func (a *nodeActor) overrules(q *call) bool {
 	m, ok := q.msg.(node.SetPower)
-	return ok && m.Target != node.PowerOn
+	return ok && (m.Target != node.PowerOn || a.n.TargetPowerState == node.PowerOff)
 }

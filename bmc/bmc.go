@@ -155,6 +155,8 @@ type Capabilities struct {
 	// Queues says that requests may wait behind those of other nodes. An operation's context then carries a
 	// queuetime.Clock, by which its deadline and RetryEnd are reckoned (S9).
 	Queues bool
+	// Reliable says that the protocol loses no command: one without an answer may be waiting in the BMC (S27).
+	Reliable bool
 
 	SerialOnPlate bool // the serial number of an identity is that of the Nameplate, so ReadIdentity may leave it out in a verification
 }

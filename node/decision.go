@@ -63,7 +63,8 @@ type Effect struct {
 	Again   bool          // DrivePower, RunStep: a former owner may have sent the command already
 	Grace   time.Duration // DrivePower: time allowed for the machine to reach the state by itself
 	AskFor  time.Duration // DrivePower: the system is first asked to shut down, and gets this long before its power is cut
-	Insist  bool          // DrivePower: the BMC must accept the command; the machine was never seen in another state, so a match may be stale
+	Late    time.Duration // DrivePower: how long a BMC may hold a command before it carries it out
+	Outlast time.Duration // DrivePower: for so long, a copy of the opposite command may still land (S27)
 	Pause   time.Duration // DrivePower: wait this long after the command before the first read
 	Timeout time.Duration // DrivePower: limit of the wait; Light: duration
 	Startup time.Duration // DrivePower: limit of the wait for a machine that shows PoweringOn at Timeout
@@ -120,6 +121,7 @@ type Done struct {
 	Result map[string]any // CallPassthru
 
 	Unsettled time.Duration // RunStep, with Err: for how long a write to a switch port may still be under way
+	Lingers   time.Duration // DrivePower: for how long a copy of the command may still land (S27)
 	Postponed bool          // as in the effect
 
 	NotBegun bool   // doubt, or an objection to Sight, has kept the effect from running (L6)

@@ -95,6 +95,7 @@ type Facts struct {
 	Disks             []any           // of the inventory; known only where the rules need them, and the node has no record of its disks
 	DrawsDeployments  bool            // the cluster's version allows DeploymentIDKey
 	NotesParents      bool            // the cluster's version allows OffWithParent
+	NotesCopies       bool            // the cluster's version allows Node.Copies
 	NotesPasswords    bool            // the cluster's version allows NewerPasswordKey
 	SparesUpdates     bool            // the cluster's version allows Intent.SparesUpdate
 	TimesErrors       bool            // the cluster's version allows ErrorSince

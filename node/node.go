@@ -46,8 +46,8 @@ type Node struct {
 	Fault             string
 	Protected         bool   `patch:"protected"`
 	ProtectedReason   string `patch:"protected_reason"`
-	Retired           bool   `patch:"retired"`
 	RetiredReason     string `patch:"retired_reason"`
+	Retired           bool   `patch:"retired"`
 	DisablePowerOff   bool   `patch:"disable_power_off"`
 
 	// Set by the conductor.
@@ -93,6 +93,7 @@ type Node struct {
 	Overdue   *Overdue // target that the last power command had not reached when its operation ended; nil = none
 
 	MayGoOffTill time.Time `json:",omitzero"` // until then a power-off that was not seen to end may still take effect; zero = there is none
+	Copies       *Copies   `json:",omitzero"` // S27: nil = no power command may still land; from cluster version 8 on
 
 	TimelineSeq  uint64 // counts the records written to its timeline
 	Outer        uint64 // P7: counts changes that a client can see: the ETag
@@ -209,7 +210,6 @@ type Intent struct {
 	Persist bool          `json:",omitzero"` // boot device verbs
 	By      string        `json:",omitzero"` // who asked: user name, "" = the conductor itself
 	Request string        `json:",omitzero"` // id of the API request (Meta.RequestID), "" = none: the notification of the end names it too
-	OffErr  string        `json:",omitzero"` // reboots: why it is not known that the machine was off before it was switched on again; "" = it was
 	Sync    bool          `json:",omitzero"` // opened by power sync: the failure counter is written with the result (P4)
 	Manual  bool          `json:",omitzero"` // manual cleaning: ends in manageable
 	Runbook bool          `json:",omitzero"` // automated cleaning: a runbook gave the steps, so the agent adds none

@@ -22,6 +22,13 @@ type Overdue struct {
 	Till  time.Time  // when the expectation expires
 }
 
+// Copies says until when a power command may still land, although Ferrite no longer waits for it: it was sent twice, or its result was
+// not seen (S27). A zero time stands for none.
+type Copies struct {
+	OnTill  time.Time `json:",omitzero"`
+	OffTill time.Time `json:",omitzero"`
+}
+
 // SyncSkipped reports why the power sync skips a node, "" = it does not (spec power.md section 4 row 4).
 func SyncSkipped(n *Node) string {
 	switch {

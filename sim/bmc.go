@@ -27,9 +27,10 @@ type BMC struct {
 	lockedTill  time.Time // fault Lockout
 	onTill      time.Time // fault SoftOffLag: until then it says that it is on
 	stale       staleState
-	shutdown    *time.Timer    // nil = none is under way
-	backAt      time.Time      // until then the BMC restarts
-	trouble     trouble        // of the last power command
+	shutdown    *time.Timer // nil = none is under way
+	backAt      time.Time   // until then the BMC restarts
+	trouble     trouble     // of the last power command
+	held        hold
 	secret      string         // password, "" = Config.Password
 	silent      bool           // the command under way gets no answer
 	mute        bool           // chassis control and boot options are carried out, but never answered

@@ -201,7 +201,13 @@ func (b *BMC) control(s *session, d []byte) byte {
 		return ccLength
 	case b.refuse:
 		return ccDisabled
+	case b.putsOff(d[0] & 0xf):
+		return ok
 	}
+	return b.carryOut(d)
+}
+
+func (b *BMC) carryOut(d []byte) byte {
 	if action := d[0] & 0xf; b.power && !b.isController() && slices.Contains(interruptingControls, action) {
 		b.f.Report(b.index, Interrupted, controlNames[action])
 	}

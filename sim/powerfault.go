@@ -5,6 +5,7 @@ package sim
 
 import (
 	"cmp"
+	"slices"
 	"time"
 )
 
@@ -22,6 +23,40 @@ type trouble struct {
 	unheard bool      // the command itself gets no response either
 	script  script
 }
+
+// hold is the delay of one coming chassis command.
+type hold struct {
+	command string
+	delay   time.Duration // 0 = none is held
+}
+
+// HoldNext makes the BMC accept the next such command, "power on", "power off" or "soft off", over any protocol, and carry it out only after
+// a delay. Later ones overtake it. A delay of 0 ends the wait for that command.
+func (b *BMC) HoldNext(command string, delay time.Duration) {
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	b.held = hold{command, delay}
+}
+
+// putsOff delays a chassis control if it is the one to hold.
+func (b *BMC) putsOff(action byte) bool {
+	h := b.held
+	if h.delay == 0 || int(action) != slices.Index(controlNames, h.command) {
+		return false
+	}
+
+	b.held = hold{}
+	b.report(Commanded, HeldCommand+h.command)
+	time.AfterFunc(h.delay, func() {
+		b.mu.Lock()
+		defer b.mu.Unlock()
+		b.carryOut([]byte{action})
+	})
+	return true
+}
+
+// HeldCommand begins the detail of the event Commanded for a command that HoldNext has put off.
+const HeldCommand = "a held "
 
 // hurried is how long a fault lasts.
 func (f *Fleet) hurried(d time.Duration) time.Duration {

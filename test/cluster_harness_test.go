@@ -96,10 +96,13 @@ func (e *ensemble) member(name, host, gossip string) *site {
 	return e.siteOf(c)
 }
 
+// quickPower shortens the waits for a command that a killed conductor may have sent (S27). Simulated machines switch at once.
+var quickPower = []string{"--power-state-change-timeout", "8s"}
+
 func (e *ensemble) siteOf(c launch.Conductor) *site {
 	s := &site{t: e.t, dir: e.t.TempDir(), api: "http://" + c.API, nats: c.NATS}
 	c.API, c.NATS = "", "" // a site adds these itself
-	s.args = slices.Concat(c.Flags(), []string{"--gossip-profile", "mid", "--ipmi-min-command-interval", "0"}, e.args)
+	s.args = slices.Concat(c.Flags(), []string{"--gossip-profile", "mid", "--ipmi-min-command-interval", "0"}, quickPower, e.args)
 	return s
 }
 

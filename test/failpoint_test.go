@@ -121,6 +121,7 @@ func newScene(t *testing.T, bin string) *scene {
 		api: fmt.Sprintf("http://127.0.0.1:%d", freePort(t, "tcp")), nats: strings.TrimPrefix(bus.ClientURL(), "nats://"),
 		args: []string{"--nats-url", bus.ClientURL(), "--sync-power-state-interval", "1s", "--ipmi-min-command-interval", "0", "--automated-clean=false"},
 	}
+	s.args = append(s.args, quickPower...)
 	s.heard = s.listen()
 	s.start()
 	for i, a := range acts {

@@ -116,7 +116,7 @@ func (c *Client) Drivers() map[string]*bmc.Driver {
 			Skills: skills, Properties: properties,
 			Caps: bmc.Capabilities{
 				PowerTargets: []node.PowerState{node.PowerOn, node.PowerOff, node.Rebooting, node.SoftRebooting, node.SoftPowerOff},
-				PowerSync:    true, BootDevices: bootDevices, Retry: c.cfg.Retry, Finish: maxCallTime, Queues: true,
+				PowerSync:    true, BootDevices: bootDevices, Retry: c.cfg.Retry, Finish: maxCallTime, Queues: true, Reliable: true,
 			},
 			Validate: d.validate, Power: d, Poller: d, Boot: d, Identity: d, Nameplate: d, Identifier: d, Sensors: d, Locate: d.locate, NewLogin: d.newLogin,
 			Media: d, Indicators: d, BootMode: d, SecureBoot: d, BIOS: d, BIOSValues: d, Firmware: d, Inventory: d, Steps: d, Follower: d, Watcher: d, Passthru: d,

@@ -59,11 +59,11 @@ func TestAPausedMachineHasPowerAndNeedsARestart(t *testing.T) {
 	ok(t, r.SetPower(t.Context(), r.n, bmc.Off, permit))
 	equal(t, "paused", poll(r.handle()), reading{state: node.PowerOn})
 
-	r.n.Intent = &node.Intent{Verb: node.VerbPower, Target: node.SoftRebooting, OffErr: "still on"}
+	r.n.Intent = &node.Intent{Verb: node.VerbPower, Target: node.SoftRebooting}
 	ok(t, r.SetPower(t.Context(), r.n, bmc.On, permit))
 	r.n.Intent.Target = node.Rebooting
 	require.ErrorIs(t, r.SetPower(t.Context(), r.n, bmc.Off, permit), bmc.ErrOtherWay)
-	require.ErrorIs(t, r.SetPower(t.Context(), r.n, bmc.On, permit), bmc.ErrOtherWay)
+	require.ErrorIs(t, r.SetPower(bmc.Recheck(t.Context()), r.n, bmc.Off, permit), bmc.ErrOtherWay)
 	ok(t, r.SetPower(t.Context(), r.n, bmc.Reset, permit))
 	ok(t, r.SetPower(t.Context(), r.n, bmc.Off, permit))
 }

@@ -67,7 +67,7 @@ func (d driver) SetPower(ctx context.Context, n *node.Node, a bmc.Action, p bmc.
 	}
 	return d.call(ctx, n, r.command, p, func(m *machine) error {
 		types, err := m.chooseWay(a)
-		if err != nil {
+		if err != nil || bmc.IsRecheck(ctx) {
 			return err
 		}
 		switch state, _ := m.powerState(); {

@@ -97,10 +97,7 @@ func (m *machine) requested() node.PowerState {
 
 // mayResetInstead reports whether both the operation and the BMC allow a hard reset in place of the action.
 func (m *machine) mayResetInstead(a bmc.Action) bool {
-	allowed := a == bmc.Off && bmc.ResetIsOffered(m.ctx)
-	if m.requested() == node.Rebooting {
-		allowed = a == bmc.Off || a == bmc.On && m.node.Intent.OffErr != "" // it was never off
-	}
+	allowed := a == bmc.Off && (bmc.ResetIsOffered(m.ctx) || m.requested() == node.Rebooting)
 	if state, _ := m.powerState(); !allowed || state == node.PowerOff {
 		return false
 	}

@@ -68,8 +68,12 @@ var KeyedRefusals = Feature{Name: "stopping a request whose repeat was refused",
 // value, so the CD of an instance that was deployed after the backup needs a rebuild.
 var DeploymentURLs = Feature{Name: "ending the URL of a CD with its deployment", Needs: V8}
 
+// LateCopies stores until when a copy of a power command may still land. A member of 0.9.0 would drop that at its next commit. A restore
+// keeps it until that time.
+var LateCopies = Feature{Name: "waiting for a power command that may still land", Needs: V8}
+
 // features are those that need more than the Floor.
-var features = []Feature{BMCMACs, SignOuts, UnstatedCount, BrokenUpdates, ErrorTimes, KeyedRefusals, DeploymentURLs}
+var features = []Feature{BMCMACs, SignOuts, UnstatedCount, BrokenUpdates, ErrorTimes, KeyedRefusals, DeploymentURLs, LateCopies}
 
 // Has reports whether a cluster of this version may use a feature.
 func (v Version) Has(f Feature) bool { return v >= f.Needs }

@@ -47,6 +47,7 @@ func (s *step) settleOperation() {
 	s.remark(keepCleanUp(&s.env, s.old, s.n, s.msg, s.d.Effects))
 	s.keepBootServers()
 	s.keepLateOff()
+	s.keepCopies()
 	s.settlePasswordChange()
 	s.keepCaution()
 }

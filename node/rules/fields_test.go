@@ -37,7 +37,7 @@ var fieldLives = map[fieldLife]string{
 
 	{"inner", "forgotten"}: `Intent SyncFails Overdue Doubted Check WantedPower Undo`,
 
-	{"inner", "settled"}: `WasAvailable Unwatched Marks StoredHolds ErrorCause GuardWarning Standby`,
+	{"inner", "settled"}: `WasAvailable Unwatched Marks StoredHolds ErrorCause GuardWarning Standby Copies`,
 
 	{"shown", "settled"}: `OpenCleanUp`,
 }

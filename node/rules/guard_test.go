@@ -149,9 +149,9 @@ func TestAFailedRebootProvesNoBoot(t *testing.T) { // S17
 		outcomes []node.Done
 		unsure   bool
 	}{
-		"it works":                      {false, []node.Done{{State: node.PowerOff}, {State: node.PowerOn}}, false},
-		"the machine ignores the order": {false, []node.Done{{Err: "still on", Taken: true, State: node.PowerOn}, {State: node.PowerOn}}, true},
-		"the BMC refuses the reset":     {true, []node.Done{{Err: "refused"}}, true},
+		"it works":                   {false, []node.Done{{State: node.PowerOff}, {State: node.PowerOn}}, false},
+		"the machine does not start": {false, []node.Done{{State: node.PowerOff}, {Err: "still off", Taken: true, State: node.PowerOff}}, true},
+		"the BMC refuses the reset":  {true, []node.Done{{Err: "refused"}}, true},
 	} {
 		w := newStory()
 		n := w.fresh("ipmi")

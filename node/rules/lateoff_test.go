@@ -130,3 +130,13 @@ func TestAServiceThatFailsBeforeARepeatedBootStillReturnsToItsInstance(t *testin
 		assert.Equal(t, moved, s.n.DriverInternalInfo[node.LeftInRamdiskKey] == true)
 	}
 }
+
+func TestAChildsStartOutlastsThePowerOffOfItsParent(t *testing.T) { // S27
+	s := newStory()
+	s.n = s.fresh("ipmi")
+	s.n.ParentNode = "parent"
+	s.env.Facts.Kin = onlyParent{&node.Node{UUID: "parent", Copies: &node.Copies{OffTill: s.env.Now.Add(time.Minute)}}}
+	d, err := Step(s.env, s.n, node.SetPower{Target: node.PowerOn})
+	require.NoError(t, err)
+	assert.Equal(t, time.Minute, d.Effects[0].Outlast)
+}

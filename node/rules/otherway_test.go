@@ -15,7 +15,7 @@ import (
 
 func TestARebootTakesItsOtherWay(t *testing.T) {
 	refused := node.Done{Err: "not so", OtherWay: true}
-	stayedOn := node.Done{Err: "still on", Taken: true, State: node.PowerOn}
+	stayedOn := node.Done{Err: "still on", Taken: true, State: node.PowerOn, OtherWay: true}
 	for name, c := range map[string]struct {
 		target   node.PowerState
 		staysOn  bool
@@ -28,7 +28,7 @@ func TestARebootTakesItsOtherWay(t *testing.T) {
 		"disable_power_off":   {node.SoftRebooting, true, []node.Done{refused}, []string{phaseReset}, true},
 		"a lost answer":       {node.SoftRebooting, false, []node.Done{{Err: "lost", Unknown: true}}, []string{phaseReset}, true},
 		"paused":              {node.Rebooting, false, []node.Done{refused, {}, {}}, []string{phaseOff, phaseReset, phaseResetWait}, false},
-		"paused by power-off": {node.Rebooting, false, []node.Done{stayedOn, refused, {}, {}}, []string{phaseOff, phaseOn, phaseReset, phaseResetWait}, false},
+		"paused by power-off": {node.Rebooting, false, []node.Done{stayedOn, {}, {}}, []string{phaseOff, phaseReset, phaseResetWait}, false},
 		"no reboot":           {node.PowerOff, false, []node.Done{refused}, []string{phaseOff}, true},
 	} {
 		s := newStory()

@@ -158,7 +158,7 @@ func otherWay(n *node.Node) string {
 	switch i := n.Intent; {
 	case i.Target == node.SoftRebooting && i.Phase == phaseReset && !n.DisablePowerOff:
 		return phaseSoftOff
-	case i.Target == node.Rebooting && (i.Phase == phaseOff || i.Phase == phaseOn):
+	case i.Target == node.Rebooting && i.Phase == phaseOff:
 		return phaseReset
 	default:
 		return ""
@@ -169,12 +169,10 @@ func otherWay(n *node.Node) string {
 func (s *step) powerDone(m node.Done) (node.Decision, error) {
 	n, i := s.n, s.n.Intent
 	target, off := i.Target, i.Phase == phaseOff || i.Phase == phaseSoftOff
-	mayBeSent := m.Err == "" || m.Taken || m.Unknown
 	s.powerChanged(m)
 	s.noteSoftReboot(m)
 	switch {
 	case m.OtherWay && otherWay(n) != "":
-		i.OffErr = ""
 		s.next(powerEffect(target, otherWay(n), i.Timeout))
 	case m.ReadErr != "":
 		if target.IsReboot() {
@@ -182,23 +180,14 @@ func (s *step) powerDone(m node.Done) (node.Decision, error) {
 		} else {
 			s.powerFailed(target, fmt.Sprintf("Failed to change power state to '%s': %s", target, m.ReadErr))
 		}
-	case target.IsReboot() && off && mayBeSent:
-		// A machine that may have been powered off is powered on again, whatever the BMC reports.
-		if m.Err != "" && (m.Unknown || m.State != node.PowerUnknown) {
-			i.OffErr = failureText(i, m)
-		}
-		on := powerEffect(target, phaseOn, i.Timeout)
-		on.Insist = m.Err != ""
-		s.next(on)
-	case m.Err != "":
+	case m.Err != "": // a reboot ends here too, because its power-on could overtake its power-off (S27)
 		s.unsettled(m)
 		s.powerFailed(target, fmt.Sprintf("Failed to change power state to '%s' by '%s': %s", target.Final(), target, failureText(i, m)))
 		s.noteMissedStart(i, m)
+	case target.IsReboot() && off:
+		s.next(powerEffect(target, phaseOn, i.Timeout))
 	case i.Phase == phaseReset:
 		s.next(powerEffect(target, phaseResetWait, i.Timeout))
-	case i.OffErr != "":
-		n.PowerState = target.Final()
-		s.powerFailed(target, fmt.Sprintf("Failed to change power state to '%s' by '%s': the machine is on, and was not seen off: %s", target.Final(), target, i.OffErr))
 	default:
 		if m.Already && !target.IsReboot() && !i.Sync {
 			n.LastError = ""

@@ -155,8 +155,8 @@ func effect(e node.Effect) string {
 		if e.Read {
 			text += ", read first"
 		}
-		if e.Insist {
-			text += ", whatever it is"
+		if e.Outlast > 0 {
+			text += fmt.Sprintf(", outlasting its opposite for %s", e.Outlast)
 		}
 		if e.Grace > 0 {
 			text += fmt.Sprintf(", by itself within %s", e.Grace)

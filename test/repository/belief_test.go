@@ -12,7 +12,7 @@ import (
 
 // beliefWrite matches a statement that changes one of the fields which qualify a node's power state.
 var beliefWrite = regexp.MustCompile(
-	`\.(SyncFails|Overdue|MayGoOffTill|WantedPower|Unread|Doubted|Unproven|Unwatched|OffWithParent)(\.\w+)?(, [\w.]+)*( [-+]?= |\+\+|--)`)
+	`\.(SyncFails|Overdue|MayGoOffTill|Copies|WantedPower|Unread|Doubted|Unproven|Unwatched|OffWithParent)(\.\w+)?(, [\w.]+)*( [-+]?= |\+\+|--)`)
 
 // TestOnlyPackageBeliefWritesItsFields searches the packages that make new versions of a node.
 func TestOnlyPackageBeliefWritesItsFields(t *testing.T) { // P2

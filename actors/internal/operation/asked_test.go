@@ -55,7 +55,7 @@ func TestOddAnswersToPowerCommands(t *testing.T) {
 		{"reboot, then error codes instead of the state", true, node.Rebooting, []mood{{Mumble: 3 * s}, {Mumble: 3 * s}}, []bmc.Action{off, on}, ""},
 		{"off, then silence", true, node.PowerOff, []mood{{Away: 50 * s}}, []bmc.Action{off}, ""},
 		{"off, then silence for longer than anybody waits", true, node.PowerOff, []mood{{Away: 75 * s}}, []bmc.Action{off}, "outcome unknown"},
-		{"reboot, then silence for longer than anybody waits", true, node.Rebooting, []mood{{Away: 120 * s}}, []bmc.Action{off, on}, ""},
+		{"reboot, then silence for longer than anybody waits", true, node.Rebooting, []mood{{Away: 120 * s}}, []bmc.Action{off}, "outcome unknown"},
 		{"the answer to off is lost", true, node.PowerOff, []mood{{Code: 1}}, []bmc.Action{off}, ""},
 		{"off itself is lost", true, node.PowerOff, []mood{{Code: 1, Lost: true}}, []bmc.Action{off, off}, ""},
 		{"off is refused, as it was carried out before", true, node.PowerOff, []mood{{Code: 0xd5}}, []bmc.Action{off}, ""},
@@ -69,8 +69,12 @@ func TestOddAnswersToPowerCommands(t *testing.T) {
 		for _, force := range []bool{true, false} {
 			bubble.Test(t, func(t *testing.T) {
 				l := &life{target: x.target, force: force, recorded: word(x.on), on: x.on, moods: slices.Clone(x.moods), switched: map[node.PowerState]int{}}
-				if wrong := l.live(t); wrong != "" || !slices.Equal(l.sent, x.sent) || (l.told == "") != (x.told == "") || !strings.Contains(l.told, x.told) {
-					t.Errorf("%s, force %v: %s; sent %s, told %q; wanted %s and %q\n%s", x.name, force, wrong, l.sent, l.told, x.sent, x.told, strings.Join(l.log, "\n"))
+				wrong, sent := l.live(t), x.sent
+				if force && x.target.IsReboot() && x.told != "" { // the power sync starts it
+					sent = append(slices.Clip(sent), on)
+				}
+				if wrong != "" || !slices.Equal(l.sent, sent) || (l.told == "") != (x.told == "") || !strings.Contains(l.told, x.told) {
+					t.Errorf("%s, force %v: %s; sent %s, told %q; wanted %s and %q\n%s", x.name, force, wrong, l.sent, l.told, sent, x.told, strings.Join(l.log, "\n"))
 				}
 			})
 		}

@@ -136,7 +136,7 @@ func TestEveryOperationEndsWithinItsLimits(t *testing.T) { // S9
 				{Kind: node.DrivePower, Class: node.Repeat, Act: node.PowerOff, Want: node.PowerOff, Read: true, Again: true},
 				{Kind: node.DrivePower, Class: node.Repeat, Act: node.PowerOff, Want: node.PowerOff, Read: true, Grace: 30 * s},
 				{Kind: node.DrivePower, Class: node.Repeat, Act: node.SoftPowerOff, Want: node.PowerOff, Read: true},
-				{Kind: node.DrivePower, Class: node.Repeat, Act: node.PowerOn, Want: node.PowerOn, Insist: true},
+				{Kind: node.DrivePower, Class: node.Repeat, Act: node.PowerOn, Want: node.PowerOn},
 				{Kind: node.DrivePower, Class: node.Once, Act: node.Rebooting},
 				{Kind: node.SendNMI, Class: node.Once},
 				{Kind: node.SetBoot, Class: node.Repeat},

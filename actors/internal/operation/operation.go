@@ -77,6 +77,7 @@ type Op struct {
 
 	turnUsed    bool // P10: of the turn in which a forced power-on was begun
 	metShutdown bool // followShutdown has run, which it does only once
+	copies      copies
 }
 
 // Admit asks the gate about the next command, with fresh records. An error that wraps bmc.ErrPermit says that there are none yet.
@@ -100,7 +101,7 @@ func (o *Op) Perform(e node.Effect) (done node.Done, finished bool) {
 	switch e.Kind {
 	case node.DrivePower:
 		o.turnUsed = e.Again
-		return o.drivePower(e)
+		return o.switchPower(e)
 	case node.Verify:
 		return o.verify()
 	case node.AwaitOff:

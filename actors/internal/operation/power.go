@@ -62,6 +62,11 @@ func (o *Op) drivePower(e node.Effect) (node.Done, bool) {
 			s, _ := o.watch(d, e.Want, 0, min(e.Timeout, b.left())/2)
 			state, err = s.state, s.err
 		}
+		if span := o.watchFirst(d, e); span > 0 && err == nil && state != e.Want {
+			s, _ := o.watch(d, e.Want, span, span)
+			state, err = s.state, s.err
+			b.refund(span)
+		}
 		if err == nil && state != e.Want && b.left() == 0 {
 			err = errOutOfTime
 		}
@@ -95,13 +100,13 @@ func (o *Op) drivePower(e node.Effect) (node.Done, bool) {
 	e.Timeout = min(e.Timeout, b.left())
 	var otherWay node.Done // the answer to the second command, if it says that the machine will not go off
 	var again func(left time.Duration) bool
-	if e.Act == node.PowerOn || e.Act == node.PowerOff {
+	if command := o.secondCommand(d, e); command != nil {
 		again = func(left time.Duration) bool { // one try, whose response decides nothing either: the BMC accepted the first command
 			once := o.newBudget(d, 0)
 			if d.Caps.Retry > 0 {
 				once.retry, once.total, once.turn = 0, left, nil // the wait for the state goes on meanwhile
 			}
-			done, finished := o.send(requestKinds[actions[e.Act]], once, orReset(o.setPower(d, actions[e.Act])))
+			done, finished := o.send(requestKinds[actions[e.Act]], once, orReset(command))
 			if done.OtherWay {
 				otherWay = done
 			}
@@ -115,6 +120,20 @@ func (o *Op) drivePower(e node.Effect) (node.Done, bool) {
 		done.Err += " " + otherWay.Err
 	}
 	return done, finished
+}
+
+// secondCommand returns what follows half-way if a machine ignores a command that its BMC has accepted; nil = nothing (S27).
+func (o *Op) secondCommand(d *bmc.Driver, e node.Effect) mutation {
+	switch {
+	case e.Act == node.PowerOff && o.onlySwitchesOff(), e.Act == node.PowerOn && !d.Caps.Reliable:
+		return o.setPower(d, actions[e.Act])
+	case e.Act == node.PowerOff && d.Caps.Reliable:
+		return func(ctx context.Context, p bmc.Permit) error {
+			return d.Power.SetPower(bmc.Recheck(ctx), o.n, bmc.Off, p)
+		}
+	default:
+		return nil
+	}
 }
 
 // passingOff is how long a soft reboot may show its machine as off, as a multiple of the first pause between reads.
@@ -137,6 +156,7 @@ func (o *Op) switchOffAfterReboot(d *bmc.Driver, e node.Effect) (node.Done, bool
 		return done, finished
 	}
 
+	o.copies.landed()
 	e.Timeout = max(e.Timeout-time.Since(began), span)
 	return o.drivePower(e)
 }
@@ -187,7 +207,12 @@ func (o *Op) setPower(d *bmc.Driver, act bmc.Action) mutation {
 		if act == bmc.On && o.n.Intent.Sync {
 			ctx = bmc.PaceStart(ctx, o.awaitTurn)
 		}
-		return d.Power.SetPower(ctx, o.n, act, p)
+		ctx = bmc.OnResend(ctx, func() { o.copies.spare(packetLife * o.r.FirstRead) })
+		err := d.Power.SetPower(ctx, o.n, act, p)
+		if failure, ok := errors.AsType[*bmc.Error](err); err == nil || ok && failure.Unknown {
+			o.copies.sent()
+		}
+		return err
 	}
 }
 
@@ -212,7 +237,7 @@ func (o *Op) awaitTurn(ctx context.Context) error {
 // command sends a power command until the BMC accepts it or the machine reaches the state anyway: a response may be lost or
 // inconclusive, and a BMC may refuse a command that it accepts seconds later. Ironic retries like this for command_retry_timeout. Here
 // the state is read before each retry, so that no machine is switched more often than requested. An at-most-once command is sent once
-// (S12).
+// (S12), and a reliable protocol repeats no command that may have been taken, except a plain power-off (S27).
 func (o *Op) command(d *bmc.Driver, e node.Effect, act bmc.Action, b *budget) (node.Done, bool) {
 	if e.Class == node.Once {
 		return o.change(requestKinds[act], b, o.setPower(d, act))
@@ -242,13 +267,16 @@ func (o *Op) command(d *bmc.Driver, e node.Effect, act bmc.Action, b *budget) (n
 		if done.Unknown {
 			pause = max(pause, retry/unknownPart)
 		}
+		mayBeHeld := done.Unknown && d.Caps.Reliable && !o.onlySwitchesOff()
 		last := retry == 0 || try == mostTries || b.retryLeft() < retry/firstPart
 		switch {
+		case mayBeHeld:
+			pause, last = b.left(), true
 		case last && unknown: // the machine may still be switching
 			pause = e.Timeout
 		case last:
 			pause = 0
-		case act == bmc.SoftOff && done.Unknown: // it may be going down already: pressing the button again is no help
+		case act != bmc.On && done.Unknown && !o.onlySwitchesOff(): // it may be going down already, and a copy would hold up its next start
 			pause = retry / 2
 		default:
 			pause = min(pause, b.retryLeft())
@@ -257,8 +285,10 @@ func (o *Op) command(d *bmc.Driver, e node.Effect, act bmc.Action, b *budget) (n
 		switch last = last || b.left() == 0; {
 		case !ok:
 			return node.Done{}, false
-		case s.state == e.Want && (!e.Insist || last):
+		case s.state == e.Want:
 			return node.Done{State: s.state}, true
+		case mayBeHeld && s.state == node.PoweringOn && act == bmc.On: // so it was taken
+			return node.Done{}, true
 		case s.state == node.PowerUnknown || last:
 			if done.State, done.Unknown = s.state, unknown; s.state != node.PowerUnknown {
 				done.Err += fmt.Sprintf("; the machine is still %q", s.state)

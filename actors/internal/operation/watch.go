@@ -108,9 +108,7 @@ func (o *Op) await(d *bmc.Driver, e node.Effect, again func(left time.Duration) 
 // watchStartup polls a machine that is powering on, until its BMC shows another state or a request ends the wait.
 // false = shutdown came first.
 func (o *Op) watchStartup(d *bmc.Driver, end time.Time) (reading, bool) {
-	ctx, cancel := context.WithCancel(o.r.Waits)
-	defer cancel()
-	stop := o.r.GiveWay(o.n, cancel)
+	ctx, stop := o.untilOverruled()
 	defer stop()
 
 	s := reading{state: node.PoweringOn}

@@ -182,6 +182,9 @@ func (e *Engine) Do(ctx context.Context, name string, k BMC, c *Call) ([]byte, e
 		c = c.repeat()
 		data, err = e.once(limit, name, k, c)
 	}
+	if c.Careful && c.sent.Load() > c.putOffs.Load()+1 {
+		bmc.NoteResend(ctx)
+	}
 	return data, err
 }
 

@@ -8,10 +8,11 @@
 // A node's record says that its machine is on or off. The power sync reads the machine again and again, and Judge
 // compares each reading with the record. Begin there, in sync.go.
 //
-// Nine fields of the node say how far the recorded state can be trusted. Only this package writes them:
+// Ten fields of the node say how far the recorded state can be trusted. Only this package writes them:
 //
 //	SyncFails              how many readings in a row have failed or differed         sync.go
 //	Overdue, MayGoOffTill  a command has failed, but may still take effect            late.go
+//	Copies                 a BMC may still hold a command, which may have succeeded   copies.go
 //	WantedPower            a machine in use should be on or off, and is not           wanted.go
 //	OffWithParent          a child has lost its power with its parent                 parents.go
 //	Unread, Doubted        the record may be older than the machine                   stale.go

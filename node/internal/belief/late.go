@@ -36,16 +36,18 @@ func FirstDeadline(n *node.Node) (first time.Time, found bool) {
 	return first, true
 }
 
-// forgetExpired follows a reading that agrees with the record. That also settles a start that was owed.
+// forgetExpired follows a reading that agrees with the record. That also settles a start that was owed, unless
+// the machine may still go off.
 func forgetExpired(env *node.Env, n *node.Node) {
 	_, guarded := n.KeptBMCTask()
 	awaitsTask := guarded && MayRepeatStart(env, n)
 	expired := n.Overdue != nil && !inTime(env, n.Overdue.Till) && !awaitsTask
-	if expired || owesStart(env, n) {
+	mayGoOff := env.Facts.MayGoOff(n)
+	if expired || owesStart(env, n) && !mayGoOff {
 		n.Overdue = nil
 	}
 
-	if env.Facts.MayGoOff(n) {
+	if mayGoOff {
 		return
 	}
 	n.MayGoOffTill = time.Time{}

@@ -23,6 +23,7 @@ func Clear(n *node.Node) {
 	n.SyncFails = 0
 	n.Overdue = nil
 	n.MayGoOffTill = time.Time{}
+	n.Copies = nil
 	n.WantedPower = ""
 	n.Unread = false
 	n.Doubted = false
@@ -33,7 +34,7 @@ func Clear(n *node.Node) {
 
 // Same reports whether two versions of a node agree in those fields.
 func Same(a, b *node.Node) bool {
-	sameCommands := sameOverdue(a.Overdue, b.Overdue) && a.MayGoOffTill.Equal(b.MayGoOffTill)
+	sameCommands := sameOverdue(a.Overdue, b.Overdue) && a.MayGoOffTill.Equal(b.MayGoOffTill) && a.Copies == b.Copies
 	sameAge := a.Unread == b.Unread && a.Doubted == b.Doubted && a.Unwatched == b.Unwatched
 	sameOutage := a.WantedPower == b.WantedPower && a.OffWithParent == b.OffWithParent
 	sameRest := a.SyncFails == b.SyncFails && a.Unproven == b.Unproven

@@ -82,7 +82,7 @@ func followedBy(t node.BMCTask, step string) node.BMCTask {
 }
 
 // AfterCommand returns g after the answer to a command. A power on may end long after its commit, or find the machine off against the record.
-// A reboot that has failed, or has never seen the machine off, proves no boot.
+// A reboot that has failed proves no boot.
 func AfterCommand(g node.Guard, i *node.Intent, done node.Done, now time.Time) node.Guard {
 	if done.Already || done.ReadErr != "" { // nothing was sent
 		return g
@@ -94,8 +94,7 @@ func AfterCommand(g node.Guard, i *node.Intent, done node.Done, now time.Time) n
 		g.NoteBoot(now)
 	}
 	reboots := i.IsPowerAction() && i.Target.IsReboot() || i.RebootsForBMC()
-	failed := done.Err != "" || i.OffErr != ""
-	if reboots && failed {
+	if reboots && done.Err != "" {
 		g.DoubtBoot()
 	}
 	return g

@@ -36,7 +36,7 @@ func Pure(env *node.Env, n *node.Node, m node.Msg) error {
 // invisible are the fields that no client sees.
 var invisible = []string{
 	"Owner", "Intent", "Paused", "SyncFails", "Outer", "UpdatedAt", "Rev", "Created", "ConsoleWanted", "Quarantined", "Fenced", "Refused",
-	"Resolved", "Shared", "Overdue", "MayGoOffTill", "Marks", "Reinstalls", "Unwatched", "OffWithParent", "Unread", "Doubted", "WasAvailable", "Suspect", "Check", "Unproven", "Undo",
+	"Resolved", "Shared", "Overdue", "MayGoOffTill", "Copies", "Marks", "Reinstalls", "Unwatched", "OffWithParent", "Unread", "Doubted", "WasAvailable", "Suspect", "Check", "Unproven", "Undo",
 	"StoredHolds", "ErrorNote", "ErrorSince", "ErrorCause", "GuardWarning", "Machine", "ProvisionalDeploy", "WantedPower",
 }
 

@@ -1,0 +1,133 @@
+// Copyright 2026 The Ferrite Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package operation
+
+import (
+	"context"
+	"time"
+
+	"ferrite/bmc"
+	"ferrite/internal/ctxtime"
+	"ferrite/node"
+)
+
+// A power command may land after its operation has seen the wanted state, or has given up (S27).
+
+// packetLife is how long a packet without an answer may still be on its way, as a multiple of the first pause between reads. A BMC that
+// has answered its repetition no longer has it in its own queue.
+const packetLife = 10
+
+// lateStartPause is the pause between the reads of a machine that may start against its request, likewise.
+const lateStartPause = 2
+
+// copies follows the commands of one effect that may still land.
+type copies struct {
+	late      time.Duration // see node.Effect
+	lastTill  time.Time     // for the last command, until the machine is seen to obey
+	spareTill time.Time     // for one too many, which no reading accounts for
+}
+
+// sent notes a command that the BMC may have taken. Either of two can be the one that remains.
+func (c *copies) sent() {
+	if time.Now().Before(c.lastTill) {
+		c.spare(c.late)
+	}
+	c.lastTill = time.Now().Add(c.late)
+}
+
+func (c *copies) spare(d time.Duration) {
+	if d > time.Until(c.spareTill) {
+		c.spareTill = time.Now().Add(d)
+	}
+}
+
+func (c *copies) landed() { c.lastTill = time.Time{} }
+
+func (c *copies) left() time.Duration { return max(time.Until(c.lastTill), time.Until(c.spareTill), 0) }
+
+// switchPower is drivePower among late commands. A start waits until no power-off can land. A power-off goes at once, and again
+// if the machine starts while a power-on can land.
+func (o *Op) switchPower(e node.Effect) (node.Done, bool) {
+	d := o.r.Driver(o.n, "power")
+	if d == nil || d.Power == nil || d.Caps.Retry == 0 {
+		return o.drivePower(e)
+	}
+
+	end := time.Now().Add(e.Outlast)
+	o.copies.late = e.Late
+	if e.Again {
+		o.copies.sent()
+	}
+	if e.Act.Final() == node.PowerOn && e.Outlast > 0 && !o.awaitLateOff(end) {
+		const text = "the machine was not started: an earlier power-off could still take effect, and another request has ended the wait for it"
+		return node.Done{ReadErr: text, Lingers: o.copies.left()}, o.r.Waits.Err() == nil
+	}
+
+	done, finished := o.drivePower(e)
+	isOff := func() bool { return finished && e.Want == node.PowerOff && done.State == node.PowerOff }
+	for isOff() && o.startsBefore(d, end) {
+		o.copies.landed()
+		e.Again, e.Grace = false, 0
+		done, finished = o.drivePower(e)
+		done.Already = false
+	}
+	if done.State == e.Want || done.OtherWay {
+		o.copies.landed()
+	}
+	done.Lingers = o.copies.left()
+	watchGoesOn := e.Want == node.PowerOff && time.Now().Before(end) && o.r.Waits.Err() != nil // under the next owner
+	return done, finished && !watchGoesOn
+}
+
+// awaitLateOff waits, and returns false if a request or a shutdown came first.
+func (o *Op) awaitLateOff(end time.Time) bool {
+	o.r.Logger.Info("a start waits for a power-off that may still land", "node", o.n.UUID, "seconds", time.Until(end).Round(time.Second).Seconds())
+	o.turnUsed = true // P10
+	ctx, stop := o.untilOverruled()
+	defer stop()
+	return ctxtime.Sleep(ctx, time.Until(end))
+}
+
+// startsBefore watches a machine that is off, and reports whether it has started. Another request ends the watch.
+func (o *Op) startsBefore(d *bmc.Driver, end time.Time) bool {
+	if !time.Now().Before(end) {
+		return false
+	}
+
+	ctx, stop := o.untilOverruled()
+	defer stop()
+	for time.Now().Before(end) && ctxtime.Sleep(ctx, min(lateStartPause*o.r.FirstRead, time.Until(end))) {
+		var s reading
+		if s.readWithin(ctx, o, d, time.Until(end)+leastRead*o.r.FirstRead); s.state.Settled() == node.PowerOn {
+			return true
+		}
+	}
+	return false
+}
+
+// untilOverruled returns a context that ends when a request should not wait for the operation.
+func (o *Op) untilOverruled() (ctx context.Context, stop func()) {
+	ctx, cancel := context.WithCancel(o.r.Waits)
+	forget := o.r.GiveWay(o.n, cancel)
+	return ctx, func() {
+		forget()
+		cancel()
+	}
+}
+
+// onlySwitchesOff reports whether the operation is a plain power-off. Only that repeats a power-off that the BMC has accepted.
+func (o *Op) onlySwitchesOff() bool {
+	i := o.n.Intent
+	return i != nil && i.IsPowerAction() && i.Target == node.PowerOff
+}
+
+// watchFirst returns how long the machine gets to obey a former owner, before a command that is not repeated lightly is sent.
+func (o *Op) watchFirst(d *bmc.Driver, e node.Effect) time.Duration {
+	resumed := e.Again && d.Caps.Retry > 0
+	sentOnce := e.Want == node.PowerOff || e.Act == node.PowerOn && d.Caps.Reliable
+	if !resumed || !sentOnce || o.onlySwitchesOff() {
+		return 0
+	}
+	return min(e.Timeout/2, e.Late)
+}
