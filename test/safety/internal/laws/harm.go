@@ -7,7 +7,9 @@ import (
 	"cmp"
 	"slices"
 	"strings"
+	"time"
 
+	"ferrite/sim"
 	"ferrite/test/safety/internal/timeline"
 )
 
@@ -47,14 +49,46 @@ func (j *judge) mayInterrupt() bool {
 }
 
 // noteCommand judges a shutdown when the BMC gets it. A slow system goes off later, and nothing can recall that.
+// The same goes for a power-off that the BMC holds, but only until the machine is started again.
 func (j *judge) noteCommand(command string) {
+	if command == sim.HeldCommand+"power off" && j.mayInterrupt() {
+		j.heldOffAt = j.now
+	}
+	if command == sim.HeldCommand+"power on" {
+		j.heldOnAt = j.now
+	}
 	if strings.Contains(command, "GracefulShutdown") && j.mayInterrupt() {
 		j.shutdownBy = j.now + 2*lateEffect
 	}
 }
 
+// longestHold is how long a BMC may hold a command.
+const longestHold = 2 * time.Minute
+
+func (j *judge) mayLand(heldAt timeline.Time) bool {
+	return heldAt != never && j.now < heldAt+longestHold
+}
+
+// lostOutcome reports whether a rewind has erased the end of the operation that has sent a command.
+func (j *judge) lostOutcome(sent timeline.Time) bool {
+	return j.forgotten(sent) || j.forgotten(sent+lateEffect)
+}
+
+// endHeldOff runs at a start, which should have waited for a held power-off, unless the record of that is gone.
+func (j *judge) endHeldOff() {
+	if j.mayLand(j.heldOffAt) && !j.lostOutcome(j.heldOffAt) && !j.asked(timeline.Deletes, j.heldOffAt) {
+		j.heldOffAt = never
+	}
+}
+
+// startsUnwatched reports whether a held power-on may land now, and doubt or a rewind has ended the watch for it.
+func (j *judge) startsUnwatched() bool {
+	return j.mayLand(j.heldOnAt) && (j.doubtAt > j.heldOnAt || j.lostOutcome(j.heldOnAt))
+}
+
 func (j *judge) checkInterruption(command string) {
-	underWay := command == "soft off" && j.now < j.shutdownBy
+	wasHeld := j.mayLand(j.heldOffAt) && strings.HasPrefix(command, "power off")
+	underWay := wasHeld || command == "soft off" && j.now < j.shutdownBy
 	j.shutdownBy = 0
 
 	if j.system && !underWay && !j.mayInterrupt() {

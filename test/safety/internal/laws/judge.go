@@ -31,6 +31,9 @@ type judge struct {
 	unasked    bool          // it has chosen this boot by itself
 	shutDown   bool          // the tenant has ended the last boot
 	shutdownBy timeline.Time // when a shutdown that was allowed will have ended
+	heldOnAt   timeline.Time // when the BMC last put a power-on off
+	doubtAt    timeline.Time // when doubt may last have begun
+	heldOffAt  timeline.Time // when the BMC put off a power-off that is still allowed; never = there is none
 	flashAt    timeline.Time // when the last write to flash began
 	flashedAt  timeline.Time // when the one before began
 	heldAt     timeline.Time // when the node was last seen on hold and in maintenance
@@ -65,7 +68,7 @@ func Judge(machine int, entries []timeline.Entry) []Breach {
 }
 
 func followed(machine int, entries []timeline.Entry) *judge {
-	j := &judge{machine: machine, mixed: never, offAt: never, flashAt: never, changedAt: never, wiredAt: never, oursAt: never, data: map[string]timeline.Time{}}
+	j := &judge{machine: machine, mixed: never, offAt: never, heldOnAt: never, heldOffAt: never, flashAt: never, changedAt: never, wiredAt: never, oursAt: never, data: map[string]timeline.Time{}}
 	j.attaches, j.writes = map[string]int{}, map[string][]int{}
 	j.changes = map[timeline.Change]periods{}
 	j.reachedBy = map[string]Exception{}
@@ -86,7 +89,9 @@ func (j *judge) follow(event timeline.Event) {
 		j.rewinds = append(j.rewinds, rewind{Rewound: e, at: j.now})
 		j.reopenChanges(e.From)
 	case timeline.ColdStart:
-		j.doubtUntil = j.now + doubtLasts
+		j.doubtUntil, j.doubtAt = j.now+doubtLasts, j.now
+	case timeline.Doubt:
+		j.doubtAt = j.now
 	case timeline.Mixed:
 		j.mixed = j.now
 		if e {
@@ -170,7 +175,8 @@ func (j *judge) saw(e timeline.Saw) {
 		}
 	case sim.Boots:
 		if !j.on {
-			j.offAt, j.unasked = j.now, false
+			j.offAt, j.unasked = j.now, j.startsUnwatched()
+			j.endHeldOff()
 		}
 		j.on, j.system, j.installing = true, false, false
 	case sim.GoesOff:

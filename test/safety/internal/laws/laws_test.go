@@ -165,6 +165,14 @@ func TestASlowShutdownIsJudgedWhenItIsSent(t *testing.T) { // H2
 	assert.Equal(t, breach, judged(events{boots, runs, writes, sent, ends}, time.Second), "no request")
 }
 
+func TestAHeldPowerOffIsAllowedForOneBoot(t *testing.T) { // H2
+	held := events{boots, runs, writes, undeploy, tl.Saw{Kind: sim.Commanded, Detail: sim.HeldCommand + "power off"}}
+	lands := tl.Saw{Kind: sim.Interrupted, Detail: "power off"}
+
+	assert.Empty(t, judged(append(held, writes, lands), time.Second))
+	assert.Equal(t, []string{"H2"}, judged(append(held, lands, off, boots, runs, writes, lands), time.Second))
+}
+
 func TestTenantsAreKeptApart(t *testing.T) { // H4
 	free, attach := shown("available"), vif(tl.Attaches)
 	check(t, []example{

@@ -3,7 +3,12 @@
 
 package model
 
-import "time"
+import (
+	"time"
+
+	"ferrite/node/gate"
+	"ferrite/sim"
+)
 
 // Fault is what becomes of one command.
 type Fault int
@@ -36,7 +41,25 @@ func (f *Fault) Strike() Fault {
 // Faults are those of the next command to each part of a machine.
 type Faults struct {
 	BMC, Agent, Switch Fault
+	HoldsPower         bool          // the BMC accepts its next power-on or power-off, and carries it out late
 	DeadUntil          time.Duration // the BMC answers nothing before then
+}
+
+// holdTime is how long a BMC holds a command.
+const holdTime = 90 * time.Second
+
+// Hold puts a power command off if the BMC is to hold one, and reports whether it has.
+func (m *Machine) Hold(command string, acts gate.Acts, do func(*Machine)) bool {
+	if !m.Faults.HoldsPower {
+		return false
+	}
+	m.Faults.HoldsPower = false
+	m.world.Did |= acts
+	for _, reached := range append(m.children(), m) {
+		reached.saw(sim.Commanded, sim.HeldCommand+command)
+	}
+	m.world.After(holdTime, func() { do(m) })
+	return true
 }
 
 // Dead reports whether the machine's BMC answers nothing now.

@@ -61,7 +61,7 @@ var kinds = []kind{
 	{"release", 1, false, anyRack, (*user).release},
 	{"power button", 2, false, anyRack, (*user).pressButton},
 
-	{"BMC fault", 4, false, anyRack, func(u *user) { u.arm("BMC", &u.Machine.Faults.BMC) }},
+	{"BMC fault", 4, false, anyRack, (*user).failBMC},
 	{"agent fault", 2, false, anyRack, func(u *user) { u.arm("agent", &u.Machine.Faults.Agent) }},
 	{"Neutron fault", 4, false, switched, func(u *user) { u.arm("Neutron", &u.Machine.Faults.Switch) }},
 	{"dead BMC", 1, false, anyRack, (*user).killBMC},

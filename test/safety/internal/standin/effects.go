@@ -27,6 +27,9 @@ type job struct {
 	edit   func(*Record)   // what the outcome changes beside the node; nil = nothing
 
 	verified model.Board // that a verification has read
+
+	outlasts time.Duration // the time of the world until which the opposite power command may land
+	held     bool          // the BMC has put the last power command off
 }
 
 func (s *Site) run(n *Node, e node.Effect) {
@@ -92,7 +95,7 @@ func (j *job) begin() {
 		j.report()
 		return
 	}
-	j.switchRelatives(func() { j.after(latency, j.command) })
+	j.switchRelatives(func() { j.after(latency+j.startDelay(), j.command) })
 }
 
 // admitted asks the gate, and notes a refusal in the outcome.

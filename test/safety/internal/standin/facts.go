@@ -20,7 +20,7 @@ const unconfirmedFor = time.Hour
 
 func (s *Site) facts(n *Node) node.Facts {
 	f := node.Facts{Drivers: skills, Kin: kin{s}, Trust: s.Trust, PowerTargets: powerTargets, PowerSync: true, BootDevices: bootDevices}
-	f.Now = start.Add(s.world.Now())
+	f.Now, f.NotesCopies = start.Add(s.world.Now()), true
 	if n.Node == nil {
 		return f
 	}

@@ -51,7 +51,45 @@ func (j *job) drivePower() {
 		j.awaitPower()
 		return
 	}
-	j.report()
+	j.endPower()
+}
+
+// startDelay is how long a start waits for a power-off that may still land (S27).
+func (j *job) startDelay() time.Duration {
+	j.outlasts = j.site.world.Now() + j.Outlast
+	if j.Act.Final() == node.PowerOn {
+		return j.Outlast
+	}
+	return 0
+}
+
+// lateStartPause is the time between the reads of a machine that a late power-on may start.
+const lateStartPause = 2 * time.Second
+
+// endPower reports what may still land. A power-off first outlasts the copies of a power-on (S27).
+func (j *job) endPower() {
+	missed := j.done.State != j.Want && (j.done.Taken || j.done.Unknown)
+	if missed || j.Again && !j.done.Already {
+		j.done.Lingers = j.Late
+	}
+	if j.Want != node.PowerOff || j.done.State != node.PowerOff || j.site.world.Now() >= j.outlasts {
+		j.report()
+		return
+	}
+	j.after(lateStartPause, func() {
+		if state, _ := j.read(); state != node.PowerOn {
+			j.endPower()
+			return
+		}
+		j.done.State, j.done.Already = node.PowerUnknown, false
+		j.command()
+	})
+}
+
+// repeats reports whether the command is sent again if the machine ignores it, as over IPMI.
+func (j *job) repeats() bool {
+	i := j.record.Intent
+	return j.Act == node.PowerOn || i.IsPowerAction() && i.Target == node.PowerOff
 }
 
 func (j *job) cuts() bool { return j.Act != node.PowerOn && j.Act != "" }
@@ -72,7 +110,13 @@ func (j *job) sendPower() (accepted bool) {
 	if j.Act == "" {
 		return true
 	}
-	j.declared(func() { accepted = j.onBMC(powerCommands[j.Act]) })
+	command := func(m *model.Machine) {
+		switches := j.Act == node.PowerOn || j.Act == node.PowerOff
+		if j.held = switches && m.Hold(string(j.Act), j.Act.Acts(), powerCommands[j.Act]); !j.held {
+			powerCommands[j.Act](m)
+		}
+	}
+	j.declared(func() { accepted = j.onBMC(command) })
 	return accepted
 }
 
@@ -85,9 +129,14 @@ func (j *job) awaitPower() {
 		if j.Want != node.PowerUnknown {
 			j.done.State, _ = j.read()
 		}
+		if j.done.State != j.Want && j.held && j.repeats() {
+			j.done.Lingers, j.held = j.Late, false
+			j.command()
+			return
+		}
 		if j.done.State != j.Want {
 			j.done.Err, j.done.Taken = "the machine has not reached the state", true
 		}
-		j.report()
+		j.endPower()
 	})
 }

@@ -63,6 +63,7 @@ func (s *Site) Restart(long bool) {
 // Doubt is a start with evidence that the folders are older than the machines, whether they are or not.
 func (s *Site) Doubt() {
 	s.Trust.Doubt, s.Trust.Doubted = true, s.rev+1
+	s.world.Log(nil, timeline.Doubt{})
 	s.Restart(true)
 }
 

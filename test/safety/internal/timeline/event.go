@@ -47,6 +47,13 @@ func (r Rewound) String() string {
 	return fmt.Sprintf("conductors: %s from %.2f", r.How, r.From.Seconds())
 }
 
+// Doubt says that the conductors have begun to doubt their folders.
+type Doubt struct{}
+
+// Source implements Event.
+func (Doubt) Source() string { return "FAULT" }
+func (Doubt) String() string { return "conductors: doubt" }
+
 // ColdStart says that most conductors have started since the cluster was last whole, so none may vouch for the log.
 type ColdStart struct{}
 

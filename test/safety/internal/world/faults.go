@@ -48,6 +48,7 @@ var parts = []part{
 	}},
 	{"Neutron", 60 * time.Second, switched, (*Machine).failNeutron},
 	{"switch", 60 * time.Second, switched, (*Machine).failSwitch},
+	{"BMC's queue", 90 * time.Second, func(m *Machine) bool { return m.world.cfg.HoldsCommands }, (*Machine).holdCommand},
 }
 
 // Fail injects faults until ctx ends, and then repairs everything.
@@ -115,6 +116,13 @@ func (m *Machine) failBMC(rnd *rand.Rand) (string, func()) {
 		must(bmc.SetFault(fault))
 		return string(fault), func() { must(bmc.SetFault(m.ipmiQuirk)) }
 	}
+}
+
+// holdCommand picks a delay after which a conductor may have repeated the command, or given up on it.
+func (m *Machine) holdCommand(rnd *rand.Rand) (string, func()) {
+	bmc, command, delay := m.bmc(), Pick(rnd, "power off", "power on"), Between(rnd, 5*time.Second, 10*time.Second)
+	bmc.HoldNext(command, delay)
+	return fmt.Sprintf("delays one %q by %s", command, delay), func() { bmc.HoldNext("", 0) }
 }
 
 func (m *Machine) failAgent(rnd *rand.Rand) (string, func()) {
