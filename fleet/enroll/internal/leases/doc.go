@@ -13,8 +13,8 @@
 //
 // # Failure
 //
-// A line that is no lease refuses the file, unless the server may still be writing it. No error quotes a file, which may be a
-// sheet of passwords.
+// A line that is no lease refuses a file of dnsmasq, unless the server may still be writing it. In a file of Kea it is skipped, as Kea
+// does, but a second header refuses the file. No error quotes a file, which may be a sheet of passwords.
 //
 //racelist:sequential
 package leases

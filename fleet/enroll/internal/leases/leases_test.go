@@ -13,6 +13,8 @@ import (
 
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
+
+	"ferrite/internal/slow"
 )
 
 const (
@@ -64,7 +66,9 @@ func TestACardNeedsExactlyOneValidLease(t *testing.T) {
 		"cleaned up":      {map[string]string{"": header, ".2": header + held}, "192.0.2.1"},
 		"during cleanup":  {map[string]string{"": header + elsewhere, ".1": header + released, ".2": header + held}, "192.0.2.2"},
 		"its last moment": {map[string]string{"": header, ".completed": header + elsewhere, ".2": header + held}, "192.0.2.2"},
-		"joined":          {map[string]string{"": header + held + header + released + elsewhere}, "192.0.2.2"},
+		"a bad row":       {map[string]string{"": header + "192.0.2.2," + card + "\n" + held}, "192.0.2.1"},
+		"after a crash":   {map[string]string{"": header + strings.Repeat("\x00", 1<<20) + elsewhere + held}, "192.0.2.1"},
+		"Kea, upgraded":   {map[string]string{"": header + strings.Replace(held, "\n", ",0\n", 1)}, "192.0.2.1"},
 	} {
 		table, err := read(t, c.files)
 		require.NoError(t, err, name)
@@ -82,14 +86,44 @@ func TestOtherFilesAreRefusedAndNotQuoted(t *testing.T) {
 		"name,bmc_mac,password\nn1," + card + ",hunter2\n": 1,
 		"hunter2":                         1,
 		"# dhcpd\nlease 192.0.2.1 {\n}\n": 1,
-		"address,duid,valid_lifetime,expire,subnet_id\n": 1,
-		"0 " + card + " 192.0.2.1 * *\nhunter2\n":        2,
-		header + "192.0.2.1," + card + "\n":              2,
+		"address,duid,valid_lifetime,expire,subnet_id\n":            1,
+		"0 " + card + " 192.0.2.1 * *\nhunter2\n":                   2,
+		"address,hwaddr,password\n192.0.2.1," + card + ",hunter2\n": 1,
 	} {
 		_, err := read(t, map[string]string{"": text})
 		require.ErrorContains(t, err, fmt.Sprintf("line %d is no lease: wanted", line), text)
 		assert.NotContains(t, err.Error(), "hunter2")
 	}
+}
+
+// Kea 2.2 appends to a torn row, and later discards that line.
+func TestATornRowIsSkippedWhereverItEnds(t *testing.T) {
+	torn := keaRow(2, card, 60, 0)
+	for end := 1; end < len(torn); end++ {
+		table, err := read(t, map[string]string{"": header + torn[:end] + keaRow(3, card, 60, 0) + keaRow(1, card, 60, 0)})
+		require.NoError(t, err, end)
+		address, err := table.Address([]string{card}, now)
+		require.NoError(t, err, end)
+		assert.Equal(t, "192.0.2.1", address.String(), end)
+	}
+}
+
+func TestJoinedFilesAreRefused(t *testing.T) {
+	row := keaRow(1, card, 60, 0)
+	for _, first := range []string{header + row, header + row + row[:20]} {
+		_, err := read(t, map[string]string{"": first + header + row})
+		assert.ErrorContains(t, err, "line 3 begins another file")
+	}
+}
+
+func TestAFileOfKeaMayBeLargerThanASheet(t *testing.T) {
+	slow.Costly(t)
+	renewal := strings.Replace(keaRow(2, card, 60, 0), "\n", strings.Repeat("x", 1<<10)+"\n", 1)
+	table, err := read(t, map[string]string{"": header + strings.Repeat(renewal, 1<<16) + keaRow(2, card, 0, 0) + keaRow(1, card, 60, 0)})
+	require.NoError(t, err)
+	address, err := table.Address([]string{card}, now)
+	require.NoError(t, err)
+	assert.Equal(t, "192.0.2.1", address.String())
 }
 
 func TestSpellingsOfAMACAddress(t *testing.T) {

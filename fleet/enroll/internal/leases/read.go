@@ -7,8 +7,10 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
+	"io"
 	"io/fs"
 	"net/netip"
+	"os"
 	"slices"
 	"strconv"
 	"strings"
@@ -17,7 +19,11 @@ import (
 	"ferrite/internal/textfile"
 )
 
-const keaHeader = "address,hwaddr,"
+const (
+	keaHeader   = "address,hwaddr,client_id,"
+	mostColumns = 12        // that a version of Kea writes; after an upgrade, it appends them below the old header
+	maxSize     = 512 << 20 // about five million rows
+)
 
 // byAddress holds the newest lease of each address.
 type byAddress map[netip.Addr]lease
@@ -57,7 +63,7 @@ func (b byAddress) addCleanedUp(name string) error {
 
 // addOlder adds the addresses of a file that no newer file has. Kea appends, so the last row of an address counts.
 func (b byAddress) addOlder(name string) (isKea bool, _ error) {
-	text, err := textfile.Read(name)
+	text, err := readText(name)
 	if err != nil {
 		return false, err
 	}
@@ -71,12 +77,15 @@ func (b byAddress) addOlder(name string) (isKea bool, _ error) {
 	var found []lease
 	for i, line := range lines {
 		line = strings.TrimSpace(line)
-		if line == "" || strings.HasPrefix(line, keaHeader) {
+		if i > 0 && strings.Contains(line, keaHeader) { // the rows do not show which file was the newest
+			return false, fmt.Errorf("%s: line %d begins another file: wanted Kea's files side by side, and the name of the .csv", name, i+1)
+		}
+		if line == "" {
 			continue
 		}
 		l, err := parse(line)
 		unfinished := i > 0 && i == len(lines)-1
-		if err != nil && !unfinished {
+		if err != nil && !unfinished && !isKea { // Kea itself skips a bad row
 			return false, fmt.Errorf("%s: line %d is no lease: wanted the unchanged IPv4 lease file of dnsmasq or Kea, "+
 				"like /var/lib/misc/dnsmasq.leases or /var/lib/kea/kea-leases4.csv", name, i+1)
 		}
@@ -93,7 +102,20 @@ func (b byAddress) addOlder(name string) (isKea bool, _ error) {
 	return isKea, nil
 }
 
-var errShort = errors.New("the line lacks fields")
+func readText(name string) ([]byte, error) {
+	file, err := os.Open(name)
+	if err != nil {
+		return nil, err
+	}
+	defer file.Close()
+	raw, err := io.ReadAll(io.LimitReader(file, maxSize+1))
+	if err != nil || len(raw) > maxSize {
+		return nil, cmp.Or(err, fmt.Errorf("%s has more than %d MiB: if it is Kea's, let its cleanup run (lfc-interval)", name, maxSize>>20))
+	}
+	return textfile.Decode(raw)
+}
+
+var errFields = errors.New("the line has a wrong number of fields")
 
 // parseDnsmasq reads "EXPIRY MAC ADDRESS NAME CLIENT". The other lines of such a file give a lease without an IPv4 address.
 func parseDnsmasq(line string) (l lease, _ error) {
@@ -102,7 +124,7 @@ func parseDnsmasq(line string) (l lease, _ error) {
 		return l, nil
 	}
 	if len(fields) < 5 {
-		return l, errShort
+		return l, errFields
 	}
 
 	expiry, badExpiry := strconv.ParseInt(fields[0], 10, 64)
@@ -119,8 +141,8 @@ type keaColumns []string
 
 func (c keaColumns) parse(line string) (lease, error) {
 	cells := strings.Split(line, ",")
-	if len(cells) < len(c) {
-		return lease{}, errShort
+	if len(cells) < len(c) || len(cells) > max(len(c), mostColumns) { // a torn row has the next one on its line
+		return lease{}, errFields
 	}
 	cell := func(column string) string {
 		if i := slices.Index(c, column); i >= 0 {
