@@ -10,6 +10,7 @@ import (
 	"ferrite/httpapi/policy"
 	"ferrite/internal/clusterversion"
 	"ferrite/internal/sso"
+	"ferrite/openstack"
 	"ferrite/openstack/keystone"
 	"ferrite/persistence"
 	"ferrite/persistence/raftstore"
@@ -22,6 +23,14 @@ type Keystone struct {
 	ServiceProject string `setting:"rbac_service_project_name"`
 
 	PolicyFiles policy.Files
+}
+
+// shareRefusals gives all sections that sign in to Keystone one pause for each account.
+func (c *Config) shareRefusals() {
+	c.Keystone.Refusals = new(openstack.Refusals)
+	for _, a := range []*openstack.Account{&c.Nova.Account, &c.Glance.Account, &c.Neutron.Account, &c.Cinder.Account, &c.Catalog.Account} {
+		a.Refusals = c.Keystone.Refusals
+	}
 }
 
 // CheckRoles reports why a roles_file cannot be used.

@@ -134,6 +134,7 @@ func Start(ctx context.Context, cfg Config) (*Conductor, error) {
 	cfg.Group = strings.ToLower(cfg.Group)  // nodes store theirs in lower case
 	cfg.Policy.Groups = []string{cfg.Group} // one conductor, one group
 	cfg.Policy.Neutron = cfg.Neutron.Enabled()
+	cfg.shareRefusals()
 	cfg.SubnetTopic, cfg.EventFormat = cfg.subnetTopic(), cfg.NotificationFormat
 	if err := readAccelerators(&cfg.Inspect); err != nil {
 		return nil, fmt.Errorf("inspector.known_accelerators: %w", err)

@@ -86,6 +86,9 @@ type Account struct {
 	// MaxConnections to one host, 0 = no limit. It also counts those that are still being opened for calls that have given up.
 	MaxConnections int
 
+	// Refusals is shared by all sections of a process, because they often name one account; nil = the service has its own.
+	Refusals *Refusals
+
 	// Dial, if set, replaces TCP, so that tests can run on a fake clock.
 	Dial func(ctx context.Context, network, address string) (net.Conn, error)
 }

@@ -19,5 +19,5 @@
 // # Failure
 //
 // An [Error] names the service, the call and the answer, and contains neither tokens nor passwords. A [Temporary] one is returned only
-// when the context has ended, or for a call that must not be repeated blindly.
+// when the context has ended, or for a call that must not be repeated blindly. A refused password is tried ever more rarely; see [Refusals].
 package openstack

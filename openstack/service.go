@@ -76,6 +76,7 @@ func New(k Kind, a Account) (*Service, error) {
 		return nil, fmt.Errorf("%s is not configured: set %s.auth_url", k.Name, k.Section)
 	}
 	a.Timeout, a.RetryTimeout, a.MaxCalls = cmp.Or(a.Timeout, 10*time.Second), cmp.Or(a.RetryTimeout, 10*time.Minute), cmp.Or(a.MaxCalls, 32)
+	a.Refusals = cmp.Or(a.Refusals, new(Refusals))
 	t, err := a.transport()
 	if err != nil {
 		return nil, fmt.Errorf("%s.cafile: %w", k.Section, err)
@@ -112,7 +113,7 @@ func (s *Service) Do(ctx context.Context, c Call, out any) error {
 }
 
 // Try is Do for a caller that counts and paces its own tries, one at a time. It sends at most one request. After a 401 or a failed
-// sign-in, the next try signs in again.
+// sign-in, the next try signs in again, unless Keystone has refused the password.
 func (s *Service) Try(ctx context.Context, c Call, out any) error {
 	own, err := s.session(ctx, "")
 	if err != nil {

@@ -75,7 +75,7 @@ func (s *Service) signIn(ctx context.Context) *session {
 	own := &session{until: time.Now().Add(time.Hour)}
 	var err error
 	if s.account.Auth != None {
-		own.text, own.token, err = s.newToken(ctx, s.account, s.signInCall())
+		own.text, own.token, err = s.ownToken(ctx)
 		own.until = own.token.Expires.Add(-renewEarly)
 	}
 	if err == nil {
@@ -107,7 +107,7 @@ func (s *Service) newToken(ctx context.Context, a Account, call string) (text st
 	defer cancel()
 	keystone := &gophercloud.ServiceClient{
 		ProviderClient: &gophercloud.ProviderClient{HTTPClient: *s.bounded},
-		Endpoint:       strings.TrimSuffix(strings.TrimRight(s.account.AuthURL, "/"), "/v3") + "/v3/",
+		Endpoint:       s.account.keystone(),
 	}
 	keystone.UserAgent.Prepend(userAgent)
 	result := tokens.Create(ctx, keystone, a.login())
@@ -124,6 +124,11 @@ func (s *Service) newToken(ctx context.Context, a Account, call string) (text st
 		return text, t, nil
 	}
 	return "", Token{}, &Error{Service: "Keystone", Call: call, Err: err}
+}
+
+// keystone returns the address of the Identity API.
+func (a Account) keystone() string {
+	return strings.TrimSuffix(strings.TrimRight(a.AuthURL, "/"), "/v3") + "/v3/"
 }
 
 // login translates the account for the library, which refuses an ID beside a name.

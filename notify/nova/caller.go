@@ -36,7 +36,6 @@ type Caller struct {
 
 	awaySince atomic.Pointer[time.Time] // nil = no update waits after a failure
 	postponed atomic.Int32              // batches that have failed since Nova last answered
-	lockout   lockout
 	abandoned abandoned
 }
 
@@ -151,10 +150,6 @@ func (c *Caller) deliver(ctx context.Context, batch []waiting) error {
 
 // try makes one request, and counts its outcome. It returns nil once Nova has taken the batch or refused it for good.
 func (c *Caller) try(ctx context.Context, batch []waiting) error {
-	if err := c.lockout.check(); err != nil {
-		return err
-	}
-
 	told, err := c.tell(ctx, batch)
 	if err == nil {
 		c.answered()
@@ -172,9 +167,6 @@ func (c *Caller) try(ctx context.Context, batch []waiting) error {
 		c.lost(batch, err)
 		return nil
 	case c.cfg.Backlog == nil: // nothing is tried for long, or sent later
-	case refusedByKeystone(err):
-		c.log.Warn("Keystone refused the sign-in for Nova: correct the account in [nova] and restart, or unlock it",
-			"next_try_in", c.lockout.refused(err), "error", err)
 	case timedOut(err):
 		c.abandoned.note(batch)
 	}
@@ -186,10 +178,7 @@ func (c *Caller) try(ctx context.Context, batch []waiting) error {
 }
 
 // answered lets new updates go to Nova at once again.
-func (c *Caller) answered() {
-	c.postponed.Store(0)
-	c.lockout.accepted()
-}
+func (c *Caller) answered() { c.postponed.Store(0) }
 
 // caughtUp ends an outage. One answer does not, because Nova may fail only for the instances of one cell.
 func (c *Caller) caughtUp() {

@@ -365,7 +365,7 @@ func TestKeystoneFails(t *testing.T) {
 		want   Stats
 	}{
 		{"twice 503", []func(http.ResponseWriter){status(503, ""), status(503, "")}, Stats{Sent: 1, Failed: 2}},
-		{"wrong password", []func(http.ResponseWriter){status(401, "The request you have made requires authentication.")}, Stats{Sent: 1, Failed: 1}},
+		{"wrong password", []func(http.ResponseWriter){status(401, "The request you have made requires authentication.")}, Stats{Failed: 3, Dropped: 1}}, // the pause outlasts the tries
 		{"a proxy's page", []func(http.ResponseWriter){status(404, "no route")}, Stats{Sent: 1, Failed: 1}},
 		{"no token", []func(http.ResponseWriter){status(201, "{}"), status(201, "no JSON")}, Stats{Sent: 1, Failed: 2}},
 		{"no Nova", []func(http.ResponseWriter){func(w http.ResponseWriter) {

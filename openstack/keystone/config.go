@@ -33,6 +33,8 @@ type Config struct {
 	CacheTime time.Duration `setting:"keystone_authtoken.token_cache_time"`     // 0 = ask for every request
 	CAFile    string        `setting:"keystone_authtoken.cafile"`               // "" = the system's authorities
 	Insecure  bool          `setting:"keystone_authtoken.insecure"`             // Keystone's certificate is not checked
+
+	Refusals *openstack.Refusals // see openstack.Account
 }
 
 // Validate names the setting that is missing or wrong.
@@ -59,7 +61,7 @@ func isHTTP(text string) bool {
 func (c Config) account() openstack.Account {
 	a := openstack.Account{
 		Auth: openstack.Password, AuthURL: c.AuthURL, Endpoint: strings.TrimSuffix(strings.TrimRight(c.AuthURL, "/"), "/v3") + "/v3",
-		CAFile: c.CAFile, Insecure: c.Insecure, Timeout: c.Timeout, MaxCalls: maxCalls, MaxConnections: maxConnections,
+		CAFile: c.CAFile, Insecure: c.Insecure, Timeout: c.Timeout, MaxCalls: maxCalls, MaxConnections: maxConnections, Refusals: c.Refusals,
 		User: c.User, Password: c.Password, UserDomainID: c.UserDomainID, UserDomain: c.UserDomain,
 		ProjectID: c.ProjectID, Project: c.Project, ProjectDomainID: c.ProjectDomainID, ProjectDomain: c.ProjectDomain,
 	}

@@ -48,7 +48,9 @@ func (e *examination) cloud() {
 		})
 	}
 	var all sync.WaitGroup
+	refusals := new(openstack.Refusals)
 	for _, s := range services {
+		s.account.Refusals = refusals
 		all.Go(func() { e.service(s) })
 	}
 	all.Wait()
