@@ -44,9 +44,11 @@ func (m *machine) bios() (object, error) {
 func (m *machine) registry(bios object) biosregistry.Registry {
 	return biosregistry.Read(m.Reader, m.Root, bios, func(path string) object {
 		var r engine.Response
-		_ = m.whileBusy(func() (err error) { // Without the registry, the BMC checks the values.
-			r, err = m.client.Do(m.ctx, m.by, engine.Request{Method: http.MethodGet, Path: path, Large: true})
-			return err
+		_ = m.client.InMemory(m.ctx, m.by, func(by engine.Caller) error { // Without the registry, the BMC checks the values.
+			return m.whileBusy(func() (err error) {
+				r, err = m.client.Do(m.ctx, by, engine.Request{Method: http.MethodGet, Path: path, Large: true})
+				return err
+			})
 		})
 		return r.Object
 	})

@@ -8,8 +8,10 @@ import (
 	"context"
 
 	"ferrite/bmc"
+	"ferrite/bmc/redfish/engine"
 	"ferrite/bmc/redfish/internal/eventlog"
 	"ferrite/bmc/redfish/internal/survey"
+	"ferrite/bmc/redfish/resource"
 	"ferrite/inventory/health"
 	"ferrite/node"
 )
@@ -37,8 +39,18 @@ func (m *machine) logs() eventlog.Logs {
 	large.by.Large = true
 	return eventlog.Logs{
 		Reader: large.reader(), Root: m.Root, System: m.system, Managers: m.managerPaths(),
-		Boards: func() ([]object, error) { return survey.Baseboards(m.forSurvey()) },
+		Boards:   func() ([]object, error) { return survey.Baseboards(m.forSurvey()) },
+		InMemory: large.inMemory,
 	}
+}
+
+// inMemory runs a reading within the budget for large answers.
+func (m *machine) inMemory(read func(resource.Reader) error) error {
+	return m.client.InMemory(m.ctx, m.by, func(by engine.Caller) error {
+		charged := *m
+		charged.by = by
+		return read(charged.reader())
+	})
 }
 
 // Events reads the newest entries of the machine's event log.

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"ferrite/bmc"
+	"ferrite/internal/queuetime"
 	"ferrite/internal/visits"
 	"ferrite/inventory/health"
 	"ferrite/node"
@@ -56,7 +57,7 @@ func (w *Watcher) look(ctx context.Context, t *visits.Turn, v *visit) (l health.
 		l.Stock = inventoryOf(w.Board.store, n)
 	}
 	if e := w.Examiner(n); v.asks && e != nil {
-		limit, cancel := context.WithTimeout(ctx, longestVisit)
+		limit, cancel := queuetime.New(longestVisit).WithTimeout(ctx, longestVisit, context.DeadlineExceeded) // a wait for memory does not count
 		defer cancel()
 		l.Signs = v.signs
 		reading{w, t, e, n}.ask(limit, v, &l)

@@ -146,7 +146,16 @@ func (c *Client) perform(ctx context.Context, by Caller, x *exchange) (Response,
 	if x.permit != nil {
 		x.pin = by.Pin
 	}
+	if by.share != nil {
+		x.in.Fits = by.share.fits
+	}
 	err := c.authorized(ctx, by, x)
+	if by.share.isShort() {
+		return Response{}, errNoMemory
+	}
+	if by.share != nil && by.keeps {
+		by.share.kept += len(x.in.Body)
+	}
 	if by.Budget != nil {
 		*by.Budget -= max(len(x.in.Body), minCharge)
 	}

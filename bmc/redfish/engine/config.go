@@ -108,7 +108,9 @@ type Caller struct {
 	Recognizes func(system resource.Object) bool
 
 	priority priority
-	reading  bool // of the sweep
+	reading  bool   // of the sweep
+	share    *share // see InMemory; nil = the answers are not charged
+	keeps    bool   // the answers are pages, which stay in memory together
 }
 
 // InBackground returns the caller for work that nobody waits for, which is paced like the sweep's readings.

@@ -81,6 +81,7 @@ func (c *Client) Members(ctx context.Context, by Caller, path string) ([]string,
 // Collection reads a collection as if it had one page.
 func (c *Client) Collection(ctx context.Context, by Caller, path string) (all resource.Object, _ error) {
 	members, listed, entries := []any{}, map[string]bool{}, 0
+	by.keeps = true
 	mostPages, mostMembers := maxPages, maxMembers
 	if by.Large {
 		mostPages, mostMembers = largeFactor*maxPages, largeFactor*maxMembers

@@ -15,7 +15,7 @@
 // # Concurrency
 //
 // Everything may be called from any goroutine. Package controller limits the requests in flight to a BMC.
-// A goroutine exists for each reading in flight, none for an idle BMC.
+// A goroutine exists for each reading in flight, none for an idle BMC. Large answers share one budget of memory; see [Client.InMemory].
 //
 // # Failure
 //

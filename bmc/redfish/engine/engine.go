@@ -40,6 +40,7 @@ type Engine struct {
 	proxies  func(*url.URL) (*url.URL, error) // as the environment says
 	connects *budget
 	room     *room
+	memory   *memory
 	work     chan *Handle  // to idle workers; nil ends one
 	logouts  chan struct{} // semaphore
 	closing  atomic.Bool
@@ -95,6 +96,7 @@ func New(cfg Config) *Engine {
 		cfg: cfg, journal: openJournal(cfg.SessionsFile, cfg.Logger), connects: newBudget(cfg.ConnectRate), room: newRoom(cfg),
 		proxies: httpproxy.FromEnvironment().ProxyFunc(), work: make(chan *Handle), logouts: make(chan struct{}, maxLogouts),
 		clients: map[Place]*Client{}, hosts: map[Endpoint]*host{}, subnets: map[netip.Prefix]*budget{},
+		memory: newMemory(),
 	}
 	e.connects.crowd = &crowd{present: coresAreCrowded}
 	e.ctx, e.stop = context.WithCancel(context.Background())

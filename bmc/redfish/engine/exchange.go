@@ -75,7 +75,7 @@ func newExchange(method, path string) *exchange {
 func (x *exchange) free() {
 	if cap(x.in.Body) <= maxPooled {
 		x.Request, x.permit, x.upload = http1.Request{}, nil, nil
-		x.pin, x.conn = nil, nil
+		x.pin, x.conn, x.in.Fits = nil, nil, nil
 		x.partial = partialUse{}
 		x.queued = controller.Request{}
 		exchanges.Put(x)

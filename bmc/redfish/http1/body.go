@@ -6,10 +6,14 @@ package http1
 import (
 	"bytes"
 	"compress/gzip"
+	"errors"
 	"io"
 	"net/http/httputil"
 	"slices"
 )
+
+// piece is how much of a body without a length is read before Fits is asked again.
+const piece = 32 << 10
 
 func tooLarge(limit int) error {
 	return malformed("wanted a body of at most %d bytes, found more", limit)
@@ -26,6 +30,8 @@ func (r *Reader) readBody(limit int) (err error) {
 		}
 	case r.length > int64(limit):
 		err = tooLarge(limit)
+	case r.length >= 0 && !r.fits(int(r.length)):
+		_, err = r.in.Discard(int(r.length))
 	case r.length >= 0:
 		r.Body = slices.Grow(r.Body, int(r.length))[:r.length]
 		var n int
@@ -47,12 +53,22 @@ func (r *Reader) readBody(limit int) (err error) {
 
 func (r *Reader) readAll(from io.Reader, limit int) error {
 	body := bytes.NewBuffer(r.Body[:0])
-	_, err := body.ReadFrom(io.LimitReader(from, int64(limit)+1))
-	if r.Body = body.Bytes(); len(r.Body) > limit {
-		return tooLarge(limit)
+	defer func() { r.Body = body.Bytes() }()
+	for size, to := 0, io.Writer(body); size <= limit; {
+		n, err := io.CopyN(to, from, int64(min(piece, limit+1-size)))
+		if size += int(n); !r.fits(size) {
+			body, to = new(bytes.Buffer), io.Discard
+		}
+		if errors.Is(err, io.EOF) {
+			return nil
+		} else if err != nil {
+			return err
+		}
 	}
-	return err
+	return tooLarge(limit)
 }
+
+func (r *Reader) fits(size int) bool { return r.Fits == nil || r.Fits(size) }
 
 func (r *Reader) skipTrailers() error {
 	for {

@@ -32,6 +32,9 @@ type Reader struct {
 	Headed bool   // status and headers are complete; after an error, Body is the part that arrived
 	Close  bool   // the connection cannot carry another request
 
+	// Fits is asked whether Body may have a size; nil = it may. After a no, the body is read and dropped, and Fits learns its whole size.
+	Fits func(size int) bool
+
 	in      *bufio.Reader
 	head    []byte // header lines, each ended by \n
 	budget  int    // what is left of maxHead
@@ -46,7 +49,7 @@ func (r *Reader) Read(from io.Reader, limit int) error {
 	if r.in == nil {
 		r.in = bufio.NewReaderSize(nil, maxLine)
 	}
-	*r = Reader{in: r.in, head: r.head, Body: r.Body[:0], budget: maxHead}
+	*r = Reader{Fits: r.Fits, in: r.in, head: r.head, Body: r.Body[:0], budget: maxHead}
 	r.in.Reset(from)
 	defer r.in.Reset(nil)
 	if _, err := r.in.Peek(1); err != nil {

@@ -21,6 +21,19 @@ type Logs struct {
 	System   object
 	Managers []string                 // that the system links to
 	Boards   func() ([]object, error) // reads the further systems that belong to the machine
+
+	// InMemory runs a reading of entries when there is memory for them, perhaps several times.
+	InMemory func(read func(resource.Reader) error) error
+}
+
+// inMemory is Logs.InMemory for a reading with a result, which must not hold the entries.
+func inMemory[T any](l Logs, read func(Logs) (T, error)) (result T, _ error) {
+	err := l.InMemory(func(r resource.Reader) (err error) {
+		l.Get, l.AllPages = r.Get, r.AllPages
+		result, err = read(l)
+		return err
+	})
+	return result, err
 }
 
 // hardwareLogs are the known names of the log with the hardware's events, the best first. The owner matters: Supermicro's BMC has
@@ -146,7 +159,7 @@ func (l Logs) ofBoard(board object) (string, error) {
 }
 
 // Standing returns the faults that the BMC lists as present. Few BMCs have such a list.
-func (l Logs) Standing() (faults []health.Fault, _ error) {
+func (l Logs) Standing() ([]health.Fault, error) {
 	all, err := l.services()
 	if err != nil {
 		return nil, err
@@ -155,7 +168,11 @@ func (l Logs) Standing() (faults []health.Fault, _ error) {
 	if o == nil || err != nil {
 		return nil, err
 	}
-	entries, _, err := l.entries(o.Link("Entries"), maxFetched)
+	return inMemory(l, func(l Logs) ([]health.Fault, error) { return l.faultsAt(o.Link("Entries")) })
+}
+
+func (l Logs) faultsAt(collection string) (faults []health.Fault, _ error) {
+	entries, _, err := l.entries(collection, maxFetched)
 	for _, entry := range entries {
 		if f, broken := l.FaultOf(entry); broken {
 			faults = append(faults, f)

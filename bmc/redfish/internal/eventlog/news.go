@@ -128,6 +128,10 @@ func (l Logs) addBoard(news *health.News, at *health.Position, thorough bool) er
 
 // newsAt reads one log.
 func (l Logs) newsAt(from health.Position) (health.News, error) {
+	return inMemory(l, func(l Logs) (health.News, error) { return l.readNews(from) })
+}
+
+func (l Logs) readNews(from health.Position) (health.News, error) {
 	if unchanged, err := l.isUnchanged(from); unchanged || err != nil {
 		return health.News{Position: from}, err
 	}

@@ -98,6 +98,10 @@ func printOf(o object) health.Print {
 
 // Oldest names the oldest entry of a log service; "" = it has none.
 func (l Logs) Oldest(service object) (string, error) {
+	return inMemory(l, func(l Logs) (string, error) { return l.readOldest(service) })
+}
+
+func (l Logs) readOldest(service object) (string, error) {
 	list, err := l.AllPages(service.Link("Entries"))
 	all := list.Objects("Members")
 	if err != nil || len(all) == 0 {
@@ -111,7 +115,10 @@ func (l Logs) Oldest(service object) (string, error) {
 
 // Events returns the newest entries of a log service, oldest first; limit 0 = all.
 func (l Logs) Events(service object, limit int) (node.Events, error) {
-	limit = cmp.Or(limit, math.MaxInt)
+	return inMemory(l, func(l Logs) (node.Events, error) { return l.readEvents(service, cmp.Or(limit, math.MaxInt)) })
+}
+
+func (l Logs) readEvents(service object, limit int) (node.Events, error) {
 	all, count, err := l.entries(service.Link("Entries"), min(limit, maxFetched))
 	if err != nil {
 		return node.Events{}, err
