@@ -11,6 +11,7 @@ import (
 
 	"ferrite/actors/internal/operation"
 	"ferrite/bmc"
+	"ferrite/internal/errcode"
 	"ferrite/node"
 )
 
@@ -19,6 +20,9 @@ const maxSensorReads = 1024
 
 // longestRead bounds one such reading, the wait for its turn included. It has thousands of requests, each with retries of its own.
 const longestRead = 15 * time.Minute
+
+// answerEarly is how long before its deadline a request is told to ask again. A conductor that has forwarded it waits no longer.
+const answerEarly = 5 * time.Second
 
 var errLongRead = fmt.Errorf("the reading has not ended within %s", longestRead)
 
@@ -48,11 +52,16 @@ func (f *Fleet) readSensors(ctx context.Context, n *node.Node, meta node.Meta, m
 		defer f.catch(&err, "a look at a machine failed in our own code", "node", n.UUID, "op", m.MsgName())
 		return f.readFromBMC(asked(f.ctx, meta), n, m)
 	})
+	if end, limited := ctx.Deadline(); limited && meta.RequestID != "" {
+		var cancel context.CancelFunc
+		ctx, cancel = context.WithDeadline(ctx, end.Add(-min(time.Until(end)/10, answerEarly)))
+		defer cancel()
+	}
 	select {
 	case r := <-result:
 		return r.Val, r.Err
 	case <-ctx.Done():
-		return nil, &node.Error{Op: m.MsgName(), Node: n.UUID, Kind: node.Unavailable, Text: "the BMC did not report everything in time: try again, or ask with a longer timeout"}
+		return nil, node.Refuse(m.MsgName(), n, node.Unavailable, "the BMC is still being read: repeat the request at once").WithCode(errcode.ReadingPending)
 	}
 }
 

@@ -189,6 +189,9 @@ func (c *Client) SelectedBy(terms string) *Client {
 	return &selecting
 }
 
+// pending has the codes by which a conductor says that it is still reading, and that the same request joins that reading.
+var pending = map[string]bool{errcode.ImagePending: true, errcode.ReadingPending: true}
+
 // call sends one request, with in as its JSON body (nil = none), and decodes the answer into out (nil = not wanted).
 // path is the escaped path from the root, with its query.
 func (c *Client) call(ctx context.Context, method, path string, in, out any) error {
@@ -204,7 +207,7 @@ func (c *Client) call(ctx context.Context, method, path string, in, out any) err
 	}
 	for try := 1; ; try++ {
 		err := c.send(ctx, method, path, body, out)
-		for err != nil && CodeOf(err) == errcode.ImagePending && ctxtime.Sleep(ctx, firstPause) {
+		for err != nil && pending[CodeOf(err)] && ctxtime.Sleep(ctx, firstPause) {
 			err = c.send(ctx, method, path, body, out)
 		}
 		if err == nil || try >= c.tries || !again(err) {

@@ -34,6 +34,7 @@ var (
 	PreconditionFailed = define("precondition_failed", No, "If-Match, or a job's selector, no longer holds.")
 	WrongState         = define("wrong_state", No, "The node's provision state rules the request out.")
 	Busy               = define("busy", Later, "Another operation or change is under way.")
+	ReadingPending     = define("reading_pending", Later, "The conductor is still reading the BMC. Repeat the request at once, which joins that reading.")
 	Unsupported        = define("unsupported", No, "The node's driver cannot do this.")
 	PositionGone       = define("position_gone", No, "The events from this position on are no longer kept.")
 )

@@ -21,7 +21,7 @@ export const challenge = signal("");
 /** The conductor's auth_strategy, once it has refused a request. */
 export const authStrategy = signal("");
 
-/** A slow BMC may take 90 s to list its sensors. */
+/** A conductor answers within 90 s, if only that it is still reading a BMC. */
 const TIMEOUT_MS = 100_000;
 
 let clockOffset = 0;
@@ -81,6 +81,7 @@ export async function request<T = void>(method: string, path: string, body?: unk
   authStrategy.value = response.headers.get("Ferrite-Auth") ?? authStrategy.value;
   if (response.status === 401) challenge.value = response.headers.get("Ferrite-Auth") ?? "http_basic";
   const answer = await response.text();
+  if (response.headers.get("Ferrite-Error-Code") === "reading_pending") return request(method, path, body, headers);
   if (!response.ok) throw refusal(response, answer);
   return answer ? JSON.parse(answer) : (undefined as T);
 }

@@ -23,6 +23,9 @@ import (
 // recordsAtOnce is the window for what the conductor answers by itself, which more requests would not speed up.
 const recordsAtOnce = 16
 
+// readTimeout is how long a conductor allows a reading, which may have to wait for its turn.
+const readTimeout = 15 * time.Minute
+
 // Row is one item read from a node, as a machine-readable value and as table cells.
 type Row struct {
 	Value any
@@ -33,7 +36,7 @@ type Row struct {
 func (m *Runner) BindRead(c *cobra.Command) {
 	f := c.Flags()
 	f.StringVarP(&m.Output, "output", "o", "table", "table, json or yaml")
-	f.DurationVar(&m.timeout, "timeout", 2*time.Minute, "longest time for each node, 0 = no limit")
+	f.DurationVar(&m.timeout, "timeout", readTimeout, "longest time for each node, 0 = no limit")
 	m.bindFanout(c)
 	m.job.Select.Bind(c)
 }
