@@ -132,6 +132,36 @@ func TestARunningSystemSurvivesAWrongChecksum(t *testing.T) {
 	})
 }
 
+func TestAFailingServerDoesNotSkipTheCheck(t *testing.T) {
+	onGateRig(t, 1, withoutCleaning, func(r *guardRig) {
+		p := newPublisher(r.t)
+		name := r.installedFrom(p, 1)[0]
+		undisturbed := r.watchTenant(0)
+		var status, probes atomic.Int64
+		flaky := newServer(r.t, http.HandlerFunc(func(w http.ResponseWriter, q *http.Request) {
+			if q.Method == http.MethodGet && probes.Add(-1) < 0 {
+				w.WriteHeader(int(status.Load()))
+				return
+			}
+			p.ServeHTTP(w, q)
+		}))
+		defer flaky.Close()
+
+		r.set(name, "/instance_info/image_source", strconv.Quote(flaky.URL+"/os.raw"))
+		for _, c := range []struct{ status, probes int64 }{{408, 0}, {429, 0}, {401, 1}, {403, 1}, {404, 1}} {
+			time.Sleep(time.Minute)
+			status.Store(c.status)
+			probes.Store(c.probes)
+			r.ask(400, name, "rebuild", "", "try again when the server works")
+		}
+
+		status.Store(http.StatusServiceUnavailable)
+		r.set(name, "/instance_info", fmt.Sprintf(`{"image_source":%q,"image_checksum":%q}`, p.url, flaky.URL+"/SHA256SUMS"))
+		r.ask(400, name, "rebuild", "", "SHA256SUMS", "try again when the server works")
+		undisturbed()
+	})
+}
+
 func TestAnImageThatOnlyTheMachineReachesIsLeftToItsAgent(t *testing.T) {
 	onGateRig(t, 1, withoutCleaning, func(r *guardRig) {
 		p := newPublisher(r.t)

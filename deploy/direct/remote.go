@@ -144,6 +144,7 @@ func (s *sources) readStart(ctx context.Context, source string, most int64) ([]b
 		return nil, missingFile(a.StatusCode)
 	}
 	if data, err := io.ReadAll(io.LimitReader(a.Body, most)); err == nil && a.StatusCode == http.StatusOK && a.Header.Get("Content-Encoding") == "" {
+		s.found(servedKey + source)
 		return data, nil
 	}
 	return nil, nil

@@ -22,6 +22,9 @@ const (
 	sourceKnown = 30 * time.Second // how long a successful check is cached: many machines fetch the same file
 )
 
+// servedKey marks the URLs in sources.there of which the conductor has read the start.
+const servedKey = "served "
+
 // sources asks servers whether they have what machines are to fetch.
 type sources struct {
 	local *image.Cache // reads file:// URLs; nil = the site serves them

@@ -65,7 +65,10 @@ func (r *runner) verifyImage(ctx context.Context, n *node.Node, request string, 
 	if algo == "" {
 		algo = image.Algorithm(sum)
 	}
-	if hashes[algo] == nil || isWebURL(sum) {
+	if isWebURL(sum) { // the file of sums was not read
+		return true, r.sources.outageAt(ctx, sum)
+	}
+	if hashes[algo] == nil {
 		return true, nil
 	}
 	wanted := image.Source{URL: source.URL, Checksum: algo + ":" + sum}
@@ -74,7 +77,8 @@ func (r *runner) verifyImage(ctx context.Context, n *node.Node, request string, 
 	})
 }
 
-// compare reads an image to its end, and keeps nothing of it. A server that does not give it to the conductor may give it to the machine.
+// compare reads an image to its end, and keeps nothing of it. A server that does not give it to the conductor may give it to the machine,
+// but one that has just done so is failing.
 func (s *sources) compare(ctx context.Context, source, algo, sum string) verdict {
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
@@ -87,16 +91,17 @@ func (s *sources) compare(ctx context.Context, source, algo, sum string) verdict
 		GetConn: func(string) { connected.Store(false) },
 		GotConn: func(httptrace.GotConnInfo) { connected.Store(true); heard() },
 	}
+	_, wasServed := s.there.Load(servedKey + source)
 	a, err := s.request(httptrace.WithClientTrace(ctx, trace), http.MethodGet, source)
 	if err != nil {
-		if connected.Load() && !errors.Is(err, urlhosts.ErrNotListed) {
+		if (wasServed || connected.Load()) && !errors.Is(err, urlhosts.ErrNotListed) {
 			return unchecked(source, "its server gave no answer")
 		}
 		return verdict{}
 	}
 	defer a.Body.Close()
-	if isOutage(a) {
-		return unchecked(source, fmt.Sprintf("its server says %d %s", a.StatusCode, http.StatusText(a.StatusCode)))
+	if isOutage(a) || wasServed && a.StatusCode != http.StatusOK {
+		return unchecked(source, "its server says "+statusOf(a))
 	}
 	if a.StatusCode != http.StatusOK || a.Header.Get("Content-Encoding") != "" {
 		return verdict{}
@@ -117,7 +122,28 @@ func (s *sources) compare(ctx context.Context, source, algo, sum string) verdict
 // isOutage reports whether a server that the conductor reaches fails for now. A proxy answers alike for a host that it cannot reach.
 func isOutage(a *http.Response) bool {
 	proxy, _ := http.ProxyFromEnvironment(a.Request)
-	return a.StatusCode == http.StatusTooManyRequests || a.StatusCode >= http.StatusInternalServerError && proxy == nil
+	busy := a.StatusCode == http.StatusTooManyRequests || a.StatusCode == http.StatusRequestTimeout
+	return busy || a.StatusCode >= http.StatusInternalServerError && proxy == nil
+}
+
+func statusOf(a *http.Response) string {
+	return fmt.Sprint(a.StatusCode, " ", http.StatusText(a.StatusCode))
+}
+
+// outageAt returns an error if the server of a file of sums fails for now.
+func (s *sources) outageAt(ctx context.Context, file string) error {
+	_, err := shared(ctx, &s.reads, "outage "+file, func(ctx context.Context) (asked bool, _ error) {
+		a, err := s.request(ctx, http.MethodGet, file)
+		if err != nil {
+			return true, nil //nolint:nilerr // the machine may reach it
+		}
+		defer a.Body.Close()
+		if isOutage(a) {
+			return true, unchecked(file, "its server says "+statusOf(a)).err
+		}
+		return true, nil
+	})
+	return err
 }
 
 func unchecked(source, why string) verdict {
