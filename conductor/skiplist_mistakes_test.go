@@ -27,8 +27,12 @@ func TestAProtectionIsNotLostByMistake(t *testing.T) { // D2, D4
 			name := r.deployed(i, drives()...)
 			r.set(name, "/properties/skip_block_devices", list)
 			r.want(409, "PATCH", "nodes/"+name, `[{"op":"add","path":"/properties","value":{"cpus":4}}]`, "Include that list")
-			r.want(409, "PATCH", "nodes/"+name, `[{"op":"add","path":"/properties","value":{"skip_block_devices":null}}]`)
+			for _, blank := range []string{"null", `""`, "{}", "false", "0"} {
+				r.want(409, "PATCH", "nodes/"+name, `[{"op":"add","path":"/properties","value":{"skip_block_devices":`+blank+`}}]`)
+				r.want(409, "PATCH", "nodes/"+name, `[{"op":"replace","path":"/properties/skip_block_devices","value":`+blank+`}]`)
+			}
 			remove(r, 409, name, "/properties")
+			r.set(name, "/properties", `{"skip_block_devices":[]}`)
 			r.set(name, "/properties", `{"cpus":4,"skip_block_devices":`+list+`}`)
 			r.moveChanges(i, "deleted", "available", os)
 

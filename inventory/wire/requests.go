@@ -60,14 +60,15 @@ func PatchNode(n *node.Node, ops []Op, minor int) (node.UpdateNode, error) {
 	return node.UpdateNode{Base: n.Outer, Want: want, Changed: p.Changed, Removed: p.Removed}, nil
 }
 
-// checkSkipList refuses a patch that drops the list of protected disks without naming it (D2).
+// checkSkipList refuses a patch that drops the list of protected disks by accident, as the unset variable of a playbook does (D2).
 func checkSkipList(n, want *node.Node, ops []Op) error {
 	const path = "/properties/" + rootdevice.SkipKey
-	kept := want.Properties[rootdevice.SkipKey] != nil
-	if kept || !rootdevice.HasSkipList(n.Properties) || slices.ContainsFunc(ops, func(op Op) bool { return op.Path == path }) {
+	drops := rootdevice.HasSkipList(n.Properties) && !rootdevice.HasSkipList(want.Properties)
+	_, isList := want.Properties[rootdevice.SkipKey].([]any)
+	if !drops || isList || slices.ContainsFunc(ops, func(op Op) bool { return op.Op == "remove" && op.Path == path }) {
 		return nil
 	}
-	return node.Refuse("request", n, node.Conflict, "Node %s protects disks by properties.%s, which a change of all properties would drop. "+
+	return node.Refuse("request", n, node.Conflict, "Node %s protects disks by properties.%s, which this patch would drop. "+
 		"Include that list in the new properties. To end the protection, give an empty list, or remove %s.", n.UUID, rootdevice.SkipKey, path)
 }
 
