@@ -11,6 +11,7 @@ import (
 	"ferrite/internal/rootdevice"
 	"ferrite/inventory"
 	"ferrite/node"
+	"ferrite/node/flowplan"
 	"ferrite/persistence"
 )
 
@@ -66,6 +67,10 @@ func (f viewpoint) facts(n *node.Node, m node.Msg) node.Facts {
 		}
 		if p.Installer != nil && f.cfg.NoInstallers != nil {
 			x.NoInstallers = f.cfg.NoInstallers(n)
+		}
+		if p.Installer != nil {
+			fleet := flowplan.Fleet{Users: f.cfg.Machines.DiskUsers, Inventory: func(uuid string) []any { return persistence.DisksOf(f.cfg.Store, uuid) }}
+			x.TakenDisk = flowplan.ForecastDisks(n, fleet.Inventory(n.UUID)).Taken(fleet)
 		}
 		x.Templates, x.TemplateInvalid = f.templates(n)
 	}

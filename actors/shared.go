@@ -7,6 +7,7 @@ import (
 	"cmp"
 	"net/netip"
 
+	"ferrite/internal/rootdevice"
 	"ferrite/inventory"
 	"ferrite/node"
 )
@@ -22,6 +23,8 @@ type Machines interface {
 	SameBMC(n *node.Node) []*node.Node
 	// KnownByOtherProtocol reports whether a node knows a machine at the host of n's BMC by another protocol.
 	KnownByOtherProtocol(n *node.Node) bool
+	// DiskUsers is flowplan.Fleet.Users.
+	DiskUsers(n *node.Node, disk *rootdevice.Device) []*node.Node
 	// Unsure reports whether more nodes may still turn out to share a machine.
 	Unsure() bool
 }
@@ -36,6 +39,8 @@ func (noSharing) Holders(*node.Node, ...node.Identity) []*node.Node { return nil
 func (noSharing) KnownByOtherProtocol(*node.Node) bool              { return false }
 func (noSharing) AtAddress(netip.Addr) []*node.Node                 { return nil }
 func (noSharing) Unsure() bool                                      { return false }
+
+func (noSharing) DiskUsers(*node.Node, *rootdevice.Device) []*node.Node { return nil }
 
 // Retell rechecks a node against Machines.
 func (f *Fleet) Retell(uuid string) { f.post(uuid, nil, &retold{}) }

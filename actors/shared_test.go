@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"ferrite/internal/bubble"
+	"ferrite/internal/rootdevice"
 	"ferrite/node"
 	"ferrite/persistence"
 )
@@ -37,6 +38,8 @@ func (*twins) AtAddress(netip.Addr) []*node.Node                 { return nil }
 func (*twins) KnownByOtherProtocol(*node.Node) bool              { return false }
 
 func (*twins) SameBMC(*node.Node) []*node.Node { return nil }
+
+func (*twins) DiskUsers(*node.Node, *rootdevice.Device) []*node.Node { return nil }
 
 func (*twins) Unsure() bool { return false }
 

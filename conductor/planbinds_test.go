@@ -14,6 +14,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"ferrite/client"
 	"ferrite/internal/slow"
 	"ferrite/sim/agents"
 )
@@ -339,6 +340,20 @@ func TestAnErasureSparesTheDisksOfThePlan(t *testing.T) { // D2, D4
 			r.set(free, "/properties/skip_block_devices", `[{"wwn":"0x6002"}]`)
 			r.moveChanges(i, "provide", "available", os)
 			require.Empty(r.t, r.farm.Look(i + 1).Drives[1].Changes)
+		},
+		"an installer, which could take a SAS disk of a node in use": func(r flowRig, i int) {
+			shared := sanDrive("sdb", "0x6012")
+			shared.Transport = "sas"
+			prod := r.adopted(i+1, localDrive("sda", "PROD", 480), shared)
+			free := r.inspected(i, []agents.Drive{localDrive("sda", "OS", 480), shared})
+			r.set(free, "/automated_clean", "false")
+			r.move(free, "provide", "", "available")
+			d := client.Deployment{Installer: r.byKernel(callsDone)}
+			r.install(400, free, d, "/dev/sdb also belongs to node "+prod, "skip_block_devices", "--allow protected-disks")
+			d.Installer.RiskProtectedDisks = true
+			r.install(400, free, d, "also belongs to node "+prod)
+			r.set(free, "/properties/skip_block_devices", `[{"wwn":"0x6012"}]`)
+			r.install(202, free, d)
 		},
 		"a volume that a node in use protects, and nobody is inspected": func(r flowRig, i int) {
 			prod := installable(r.t, r.c, r.bmcs, i+1)

@@ -112,6 +112,7 @@ type Facts struct {
 	CallsGlance       bool            // this conductor serves images from Glance
 	PartsDiffer       error           // SetProvision: the refusal that names a conductor whose drivers declare other parts; nil = none does
 	NoInstallers      string          // SetProvision: a conductor that may take the node over and cannot continue an installation; "" = there is none
+	TakenDisk         string          // SetProvision: an unprotected disk that an installer could take from a node in use, and that node; "" = there is none
 	InNeutron         string          // DeleteNode: a Neutron port that would stay, and how to end it; "" = none is known
 	Wiring            Wiring          // of a node whose network driver calls Neutron
 	BootServers       string          // what this conductor names in the node's DHCP options; "" = it renews none

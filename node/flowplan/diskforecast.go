@@ -97,3 +97,13 @@ func (f *DiskForecast) Stake(place int, fleet Fleet) (holder *node.Node, unknown
 	}
 	return nil, false
 }
+
+// Taken names the first unprotected disk that a node in use would lose, and that node (D4); "" = there is none.
+func (f *DiskForecast) Taken(fleet Fleet) string {
+	for place, disk := range f.Skip.Disks {
+		if holder, _ := f.Stake(place, fleet); holder != nil && !f.Skip.Spared[place] {
+			return "the disk " + node.Text(disk["name"]) + " also belongs to " + f.n.Mention(holder) + ", which is in use"
+		}
+	}
+	return ""
+}

@@ -91,6 +91,9 @@ func (p *planner) unfitForInstaller(asked node.Installer) string {
 		return "it boots from a volume. Remove that volume target, or deploy without an installer"
 	case len(p.facts.Templates) > 0 || p.facts.TemplateInvalid != "":
 		return "instance_info.traits names deploy templates, whose steps an installation does not run. Run them in a manual cleaning, and remove the traits"
+	case p.facts.TakenDisk != "":
+		return p.facts.TakenDisk + ". Take it from this machine, and inspect the node. Or add it to this node's properties." + rootdevice.SkipKey +
+			`, spare it in the answer file, and use "ferrite node deploy --allow protected-disks"`
 	case rootdevice.HasSkipList(n.Properties) && !asked.RiskProtected:
 		return "it has properties." + rootdevice.SkipKey + `, which no installer reads. Spare those disks in the answer file, and use "ferrite node deploy --allow protected-disks"`
 	}
