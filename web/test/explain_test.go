@@ -7,15 +7,18 @@ import (
 	"fmt"
 	"net/http"
 	"net/http/httptest"
+	"path/filepath"
 	"regexp"
 	"strings"
 	"testing"
 
 	"github.com/chromedp/chromedp"
+	"github.com/chromedp/chromedp/kb"
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
 	"ferrite/client"
+	"ferrite/conductor/clusterkey"
 	"ferrite/internal/testwait"
 	"ferrite/node"
 	"ferrite/sim"
@@ -145,10 +148,46 @@ func TestALongDialogShowsItsButtonsOnALaptop(t *testing.T) {
 	p.do(chromedp.EmulateViewport(1280, 800))
 	p.sees("#connection", "live")
 	p.press("a", "m")
-	p.click("Free after a restore")
+	p.click("Clear maintenance")
 	p.sees("dialog .error", "^r1n8")
 	p.audit("long-dialog")
 	assert.True(t, eval[bool](p, `$("dialog [type=submit]").getBoundingClientRect().bottom <= $("dialog").getBoundingClientRect().bottom`))
+}
+
+func TestFreeingAfterARestoreOffersTheCleaning(t *testing.T) {
+	key := writeFile(t, "key", clusterkey.New())
+	flags := []string{"--cluster-key-file", key, "--sync-power-state-interval", "1s"}
+	s := newSite(t, 1, flags...).enroll(2, 0)
+	for _, name := range []string{"r1n1", "r1n2"} {
+		s.move(name, "manage", node.Manageable)
+		s.move(name, "provide", node.Available)
+	}
+	backup, restored, sh := filepath.Join(t.TempDir(), "backup"), t.TempDir(), newShell(t, s.url())
+	sh.run("backup", backup)
+	s.conductors[0].kill()
+	sh.run("restore", backup, "--name", "c1", "--data-dir", restored, "--cluster-key-file", key)
+	s = newSite(t, 1, append(flags, "--data-dir", restored)...)
+	testwait.Within(t, patience, "the machines are read", func() bool {
+		return strings.Contains(newShell(t, s.url()).run("node", "list", "--select", "restore_hold=off", "--fold"), "r1n[1-2]")
+	})
+
+	p := browse(t, s.url()+"/ui/")
+	free := func(name, choice, result string) {
+		p.visit("#node=" + name)
+		p.sees("body", name+"[^]*may be in use")
+		p.click("Maintenance")
+		p.click("Free after a restore")
+		p.choose("disks", choice)
+		assert.NotContains(t, eval[string](p, "document.body.innerText"), "Nothing is lost")
+		p.fill("[name=typed_name]", name)
+		p.audit("free")
+		p.press(kb.Enter)
+		p.sees("body", result)
+		assert.Equal(t, "false", s.field(name, "maintenance"))
+	}
+	free("r1n1", "^Clean", "Cleaning 1 of 1 node")
+	assert.Equal(t, "true", s.field("r1n2", "maintenance"))
+	free("r1n2", "^Offer", "Free after a restore: accepted")
 }
 
 func TestAJobThatDoesNotWaitIsOnlyAccepted(t *testing.T) {

@@ -15,10 +15,11 @@ import { CleanForm } from "./CleanForm";
 import { InputsForm, Refusal } from "./Confirmation";
 import { DeployForm } from "./DeployForm";
 import { FirmwareForm } from "./FirmwareForm";
+import { FreeForm } from "./FreeForm";
 import { Obstacles } from "./Obstacles";
 import { perform } from "./perform";
 
-const FORMS = { clean: CleanForm, deploy: DeployForm, inputs: InputsForm };
+const FORMS = { clean: CleanForm, deploy: DeployForm, free: FreeForm, inputs: InputsForm };
 
 /** Shows why the conductor keeps a node in maintenance, and lets a user who has checked its machine insist. Other errors pass. */
 function askIfInUse(error: unknown, action: Action, rows: Row[]) {

@@ -3,7 +3,7 @@
 
 import { type Action, imagePatch, loginPatch, selectorOf } from "../model/actions";
 import type { Row } from "../model/row";
-import { get, request } from "./http";
+import { get, list, request } from "./http";
 import type { Job, NodeDetail, Plan } from "./types";
 
 /** The arguments of an action. */
@@ -50,3 +50,17 @@ export const planOf = async (action: Action, rows: Row[], inputs: Args, options:
 /** Starts a bulk job that sends an action to many nodes. */
 export const startJob = async (action: Action, rows: Row[], inputs: Args, options: Options) =>
   request<Job>("POST", "x/bulk", { ...(await jobBody(action, rows, inputs)), ...options });
+
+/** Sends an action by a job, and waits for its end. It does nothing without nodes. */
+export async function runJob(action: Action, rows: Row[]) {
+  if (rows.length === 0) return;
+  const { uuid } = await startJob(action, rows, {}, {});
+  while ((await get<Job>(`x/bulk/${uuid}`)).state === "running") await new Promise((resolve) => setTimeout(resolve, 500));
+}
+
+/** Returns those of some nodes that match a selector now. */
+export async function thoseWith(rows: Row[], selector: string) {
+  const found = await list("nodes", `fields=uuid&selector=${encodeURIComponent(selector)}`);
+  const uuids = new Set(found.map(({ uuid }) => uuid));
+  return rows.filter((row) => uuids.has(row.uuid));
+}

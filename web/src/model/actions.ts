@@ -31,7 +31,7 @@ export interface Action {
   disks?: true;
   inputs?: Input[];
   /** The dialog of an action that needs more than inputs. */
-  form?: "clean" | "deploy" | "firmware";
+  form?: "clean" | "deploy" | "firmware" | "free";
   /** The provision states in which the action is offered; all if omitted. The server has the last word. */
   from?: string[];
 }
@@ -155,8 +155,8 @@ export const MENUS: { label: string; shortcut: string; actions: Action[] }[] = [
         target: "off",
         args: { restore_hold: true },
         rule: "node:clear_maintenance",
-        warning:
-          "Machines that are off can be deployed again, so first adopt any that is in use. To clean the others, choose Manage before this, and Provide after it.",
+        warning: "A machine that was deployed since the backup and is off looks free, so first adopt any that is in use.",
+        form: "free",
       },
       UPDATE_FIRMWARE,
       {
