@@ -69,7 +69,8 @@ func TestARequestCutsAnotherToolsWriteOnlyIfItSaysSo(t *testing.T) { // P12
 
 		r.want(409, "PUT", "nodes/"+tenant+"/states/power", `{"target":"rebooting"}`, "another tool")
 		r.want(202, "PUT", "nodes/"+tenant+"/maintenance", "{}")
-		r.askPower(tenant, node.Rebooting, time.Minute)
+		r.want(409, "PUT", "nodes/"+tenant+"/states/power", `{"target":"rebooting"}`, "--allow broken-update")
+		r.want(202, "PUT", "nodes/"+tenant+"/states/power", `{"target":"rebooting","allow_broken_update":true}`)
 
 		u := newJobUser(r.t, r.c)
 		job := client.JobRequest{Selector: parent, Verb: "power", Target: "power off"}

@@ -86,14 +86,13 @@ func (n *Node) refusesFreeing(m Msg) error {
 	return Refuse(m.MsgName(), n, Conflict, "The node stays held, because %s", why).WithCode(errcode.MayBeInUse)
 }
 
-// RestoredAtKey is the key of driver_internal_info with the time of the last restore. Conductors of every release keep it there. It stays
-// until a flow has compared the node's VIFs with Neutron.
+// RestoredAtKey is the key of driver_internal_info with the time of the last restore, recovery or doubt. Conductors of every release keep it
+// there. It stays until a flow has compared the node's VIFs with Neutron.
 const RestoredAtKey = "restored_at"
 
 // NoteRestore stores that time.
 func (n *Node) NoteRestore(now time.Time) {
 	n.DriverInternalInfo = With(n.DriverInternalInfo, RestoredAtKey, now.UTC().Format(time.RFC3339))
-	n.Outer++
 }
 
 // ForgottenWriteEnds returns until when a firmware write may run that began after the backup. It is long ago if the node was not restored.

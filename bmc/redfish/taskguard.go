@@ -74,14 +74,16 @@ func (m *machine) maySwitch(a bmc.Action) error {
 func (m *machine) mayCutAfterRestore() error {
 	ends := m.node.ForgottenWriteEnds()
 	_, known := m.node.BMCTask()
-	bySync := m.node.Intent != nil && m.node.Intent.Sync
-	if known || bySync || time.Now().After(ends) {
+	i := m.node.Intent
+	decided := i != nil && (i.Sync || i.BreaksUpdate)
+	if known || decided || time.Now().After(ends) {
 		return nil
 	}
 
 	if write := m.findWrite(); write.Sign == node.WriteRunning {
-		return fmt.Errorf("%w: %.200q. The node comes from a backup, which knows no later update. Try again when that task has ended. "+
-			"If it is stuck, delete it on the BMC, or wait until %s", errWriting, write.Task, ends.Format(time.RFC3339))
+		return fmt.Errorf("%w: %.200q. The node's record may be older than that update. Try again when that task has ended. "+
+			"If it is stuck, delete it on the BMC, wait until %s, or switch the machine with --allow broken-update (allow_broken_update in the API)",
+			errWriting, write.Task, ends.Format(time.RFC3339))
 	}
 	return nil
 }

@@ -31,8 +31,13 @@ func TestACutAfterARestoreLooksForAWrite(t *testing.T) { // L6, P12
 	r.n.Intent = &node.Intent{Verb: node.VerbPower}
 	r.n.NoteRestore(time.Now().Add(-time.Hour))
 	for _, cut := range []bmc.Action{bmc.Off, bmc.SoftOff, bmc.Reset} {
-		require.ErrorContains(t, r.SetPower(t.Context(), r.n, cut, permit), "comes from a backup")
+		require.ErrorContains(t, r.SetPower(t.Context(), r.n, cut, permit), "--allow broken-update")
 	}
+
+	r.n.Intent.BreaksUpdate = true
+	require.NoError(t, r.SetPower(t.Context(), r.n, bmc.Off, permit))
+	r.n.Intent.BreaksUpdate = false
+	r.host.SetPower(true)
 
 	r.n.NoteRestore(time.Now().Add(-3 * time.Hour))
 	require.NoError(t, r.SetPower(t.Context(), r.n, bmc.Off, permit), "a stuck task stops cuts for ever")

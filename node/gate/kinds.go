@@ -68,7 +68,7 @@ var abouts = []About{
 	{
 		Kinds: []Kind{OtherUpdate}, Title: "another tool's update",
 		Reason: "The BMC has shown a running firmware write of another tool, and not yet its end. A power cut can destroy the board.",
-		Ends: "It ends with that write, after two hours, or with a maintenance of the node. " +
+		Ends: "It ends after two hours, or when the power sync, which skips nodes in maintenance, sees that write end. " +
 			`To cut the power now, run "ferrite node power off NODE --allow broken-update" (allow_broken_update in the API).`,
 	},
 	{

@@ -5,6 +5,7 @@ package protection
 
 import (
 	"cmp"
+	"slices"
 
 	"ferrite/node"
 	"ferrite/node/gate"
@@ -17,6 +18,12 @@ type Protection = gate.Protection[*node.Node]
 
 // Of returns those of a node's machine that may stop some acts; gate.All gives all of them.
 func Of(f *node.Facts, n *node.Node, acts gate.Acts) []Protection {
+	return slices.DeleteFunc(gather(f, n, acts), func(p Protection) bool { // in maintenance, no power sync ends the wait
+		return p.Kind == gate.OtherUpdate && p.Of.Maintenance && p.Of.OutwaitedWrite(f.Now)
+	})
+}
+
+func gather(f *node.Facts, n *node.Node, acts gate.Acts) []Protection {
 	all := AppendMarks(nil, n, gate.Own)
 	own := func(kind gate.Kind, holds bool) {
 		if holds {

@@ -50,6 +50,9 @@ func cautious(f *node.Facts, n *node.Node, m node.Msg) *node.Node {
 // keepCaution runs in every commit. It ends the marks whose reason has ended, and tells the operator of a flow that doubt holds.
 func (s *step) keepCaution() {
 	n, c := s.n, &s.n.Check
+	if s.old.Rev < s.env.Facts.Trust.Doubted { // like a backup, the record may lack later VIFs and updates
+		n.NoteRestore(s.env.Now)
+	}
 	n.WasAvailable = n.Unread && n.ProvisionState == node.Manageable && s.old.UnreadAndAvailable(false)
 	c.Withheld = c.Withheld && n.ProvisionState.Row().Hold
 	failed := s.old.InFlow() && (n.ProvisionState.Row().Failure || n.ProvisionState == node.ErrorState)

@@ -63,6 +63,7 @@ func (s *step) onSetPower(m node.SetPower) (node.Decision, error) {
 	interruptInstaller(n, m.Target)
 	s.openPower(m.Target, m.Timeout, false)
 	n.Intent.SparesUpdate = s.env.Facts.SparesUpdates && !m.BreaksUpdate && m.For == "" // a parent's request has answered for its children
+	n.Intent.BreaksUpdate = s.env.Facts.SparesUpdates && m.BreaksUpdate
 	return s.commit()
 }
 

@@ -16,6 +16,7 @@ func (s *step) onActivated() (node.Decision, error) {
 	trust := s.env.Facts.Trust
 	switch { // L6
 	case s.env.Facts.Outdated:
+		s.n.NoteRestore(s.env.Now)
 		return s.distrust("recovered from one conductor's log")
 	case s.n.Check.Withheld && s.n.Intent == nil && !trust.Doubt:
 		return s.continueWithheld()

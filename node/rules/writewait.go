@@ -140,11 +140,16 @@ func endWriteWait(n *node.Node) {
 	n.DriverInternalInfo = node.Without(n.DriverInternalInfo, node.WriteWaitKey)
 }
 
-// keepWriteWait runs in every commit of an existing node. It ends a wait whose cut is no longer due.
+// keepWriteWait runs in every commit of an existing node. It ends a wait whose cut is no longer due. Maintenance does not
+// end a write, so one that was seen goes on refusing requests, until its bound.
 func (s *step) keepWriteWait() {
 	n, old := s.n, s.old
 	movedOn := n.PowerState != old.PowerState || n.ProvisionState != old.ProvisionState
-	if hasWriteWait(n) && (movedOn || n.Maintenance) {
+	switch {
+	case !hasWriteWait(n):
+	case movedOn, n.Maintenance && !n.SeesOtherWrite(), old.Maintenance && n.OutwaitedWrite(s.env.Now):
 		endWriteWait(n)
+	case n.Maintenance:
+		dropWriteNote(n)
 	}
 }

@@ -183,6 +183,38 @@ func TestOnlyARunningWriteRefusesARequest(t *testing.T) { // P12
 				require.NoError(t, err, sign)
 			}
 		}
+		r.env.Facts.SparesUpdates = true
 		r.send(node.SetPower{Target: node.PowerOff, BreaksUpdate: true})
+		require.True(t, r.n.Intent.BreaksUpdate)
+	}
+}
+
+func TestMaintenanceKeepsTheRefusalWithinItsBound(t *testing.T) { // P12
+	r := recordedOff(t, node.Active)
+	off := node.SetPower{Target: node.PowerOff}
+	require.False(t, r.cutsAfter(0, r.foundOn(), node.WriteRunning))
+	for _, on := range []bool{true, false, true} {
+		r.send(node.SetMaintenance{On: on})
+		require.Empty(t, r.n.LastError, "no automatic command is due")
+		_, err := Step(r.env, r.n, off)
+		require.ErrorContains(t, err, "--allow broken-update")
+	}
+
+	r.env.Now = r.env.Now.Add(2 * time.Hour)
+	_, err := Step(r.env, r.n, off)
+	require.NoError(t, err)
+	r.send(node.SetMaintenance{})
+	require.False(t, hasWriteWait(r.n), "the next write gets a whole wait")
+}
+
+func TestAnOldRecordForgetsWritesAndVIFsAsABackupDoes(t *testing.T) { // L6, P12
+	for name, age := range map[string]func(*replay){
+		"recovery": func(r *replay) { r.env.Facts.Outdated = true },
+		"snapshot": func(r *replay) { r.env.Facts.Trust = node.Trust{Doubt: true, Doubted: r.n.Rev + 1} },
+	} {
+		r := recordedOff(t, node.Active)
+		age(r)
+		r.send(node.Activated{})
+		require.True(t, r.n.ForgottenWriteEnds().After(r.env.Now), name)
 	}
 }

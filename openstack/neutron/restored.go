@@ -68,6 +68,6 @@ func (j *job) compareVIFs(ctx context.Context, tearsDown bool) error {
 }
 
 func (j *job) outdated(difference, id string) error {
-	text := "no binding was changed, because the node comes from a backup, and " + fmt.Sprintf(difference, id) + ". Then repeat the request"
+	text := "no binding was changed, because the node's record may be outdated, and " + fmt.Sprintf(difference, id) + ". Then repeat the request"
 	return &node.Error{Op: "compare VIFs", Node: j.node.UUID, Kind: node.Conflict, Text: text}
 }

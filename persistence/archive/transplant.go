@@ -153,6 +153,7 @@ func (t *transplant) node(n *node.Node, set func(key, value []byte) error) (*nod
 	}
 	d.Node.Owner.Epoch += epochJump
 	d.Node.NoteRestore(t.now)
+	d.Node.Outer++
 	return t.protect(d.Node), nil
 }
 

@@ -171,7 +171,7 @@ func contentOf(t *testing.T, value any) (content any) {
 }
 
 // newestFields are those that no conductor stores below the newest cluster version (L1).
-var newestFields = []string{"Node.ErrorSince", "Node.Copies", "Intent.SparesUpdate", "Identity.MAC", "JobSpec.OnlySeen"}
+var newestFields = []string{"Node.ErrorSince", "Node.Copies", "Intent.SparesUpdate", "Intent.BreaksUpdate", "Identity.MAC", "JobSpec.OnlySeen"}
 
 // samplesAt returns the samples as a cluster of a version can have them.
 func samplesAt(version clusterversion.Version) []persistence.Put {
@@ -228,6 +228,7 @@ func (want records) restored(t *testing.T, s persistence.Store, rev node.Rev) re
 			require.NoError(t, err)
 			d.Node.Owner.Epoch += 1000
 			d.Node.NoteRestore(got.ForgottenWriteEnds().Add(-2 * time.Hour))
+			d.Node.Outer++
 			value = d.Node
 		}
 		if slices.Contains(kindFates[fact.Dropped], key.Kind) {

@@ -20,7 +20,7 @@ func (l *Loss) NoteWrite(n *node.Node, shown node.WriteSign) {
 		return
 	case shown == node.WriteRunning:
 		notice.Text = "The BMC shows a running firmware write." + harm
-	case n.WaitsForWrite():
+	case n.WaitsForWrite() && !n.Maintenance:
 		notice.Text = "An automatic power command waits, because the BMC may be writing firmware." + harm
 	case shown == node.WriteUnreadable:
 		notice.Text = "The BMC's tasks could not be read in time, so it is not known whether it writes firmware."
