@@ -166,7 +166,7 @@ func (a *nodeActor) restoresLine() bool { return a.console.hasLine && a.n.Restor
 func (a *nodeActor) lineMustWait() bool {
 	barred := a.n.Quarantined != "" || a.guest || a.f.running.draining.Load()
 	asksBMC := a.requests.reading != nil || a.console.preparing.Load()
-	tooEarly := a.fence.left() > 0 || a.n.LoginsReserved(a.f.cfg.Clock()) // S11, S26
+	tooEarly := a.fence.left() > 0 || a.n.ChangesPassword() // S11, S26
 	return barred || asksBMC || tooEarly
 }
 

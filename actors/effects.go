@@ -13,6 +13,7 @@ import (
 
 	"ferrite/actors/internal/failpoint"
 	"ferrite/actors/internal/operation"
+	"ferrite/bmc"
 	"ferrite/internal/fair"
 	"ferrite/node"
 )
@@ -165,7 +166,7 @@ func (a *nodeActor) read(c actor.Context, q *call) {
 		q.answer(nil, err)
 		return
 	}
-	if err := a.f.mayRead(a.n, q.msg); err != nil {
+	if err := mayRead(a.n, q.msg); err != nil {
 		q.answer(nil, err)
 		return
 	}
@@ -192,6 +193,7 @@ func (a *nodeActor) read(c actor.Context, q *call) {
 		defer root.Send(self, result)
 		defer f.catch(&result.err, "a read failed in our own code", "node", n.UUID)
 		b, err := d.Boot.BootDevice(asked(f.ctx, q.meta), n)
+		f.countRefusal(n, bmc.RefusalIn(err))
 		result.value, result.err = node.BootDevice{Device: b.Device, Persistent: b.Persistent, Known: b.Known}, err
 	}()
 }

@@ -40,6 +40,7 @@ func (f viewpoint) facts(n *node.Node, m node.Msg) node.Facts {
 	x.NotesCopies = f.has(clusterversion.LateCopies)
 	x.SparesUpdates = f.has(clusterversion.BrokenUpdates)
 	x.TimesErrors = f.has(clusterversion.ErrorTimes)
+	x.KeepsPasswords = f.has(clusterversion.KeptPasswords)
 	if x.Shared == "" {
 		x.Unsure = f.cfg.Machines.Unsure()
 	}
@@ -83,6 +84,9 @@ func (f viewpoint) facts(n *node.Node, m node.Msg) node.Facts {
 	if _, ok := m.(node.SetBMCPassword); ok {
 		d := f.driver(n, "power")
 		x.ChangesPasswords, x.AtSameHost = d != nil && d.Password != nil, f.atSameHost(n)
+	}
+	if n.ChangesPassword() && n.Machine != nil && x.Holders == nil {
+		x.Holders = f.cfg.Machines.Holders(n, n.Machine.Identity)
 	}
 	if _, ok := m.(node.SetConsole); ok {
 		x.ConsoleInvalid = f.checks.Info(n, "console")

@@ -107,6 +107,7 @@ func New(cfg Config) *Fleet {
 		Settle: cfg.SubnetSettle, Hints: cfg.Hints, Identify: f.witness.Ask, Owner: cfg.Owner, Excused: cfg.Excused,
 		NeedsMAC: f.needsMAC, NotesMACs: f.notesMACs,
 	}, cfg.forSweep())
+	f.runner.Skills, f.runner.Identify = f.skills, f.witness.Identify
 	f.runner.GiveWay = f.giveWay
 	f.runner.AwaitRepeat = f.sweep.AwaitRepeat
 	f.Family = family.New(cfg.Store, cfg.Logger)

@@ -13,7 +13,7 @@ import (
 
 	"ferrite/actors/internal/operation"
 	"ferrite/bmc"
-	"ferrite/internal/shared/lockout"
+	"ferrite/inventory/health"
 	"ferrite/node"
 )
 
@@ -32,34 +32,36 @@ const driverProofTime = 20 * time.Second
 // errProofTime is the error when the time of a trial expires.
 var errProofTime = errors.New("no success in time")
 
-// errTrialsSpent stands for a trial that was left out, because one more refusal could lock the account.
-var errTrialsSpent = errors.New("two new logins were refused within an hour, and a third could lock the account")
+// errNotTried stands for a login that was left out.
+var errNotTried = errors.New("it was not tried, because one more refusal could lock the account")
 
-// tryLogin runs a trial within the node's budget of refusals. The record counts only the refusals of its own login, and a driver
-// forgets a login that no node uses. A node has one trial at a time.
-func (s *seat) tryLogin(trial func() error) error {
-	var budget lockout.Budget
-	if refused := s.refusedTrials.Load(); refused != nil {
-		budget = *refused
-	}
-	if budget.Spent(time.Now().UnixNano()) {
-		return fmt.Errorf("%w before %s", errTrialsSpent, time.Unix(0, budget[0]).UTC().Format(time.RFC3339))
-	}
+// trial is the test of a changed login, which adds to the account's count like any other (S28).
+type trial struct {
+	f            *Fleet
+	old, changed *node.Node
+	count        *node.Refusal // as it stands for the old login
+	newRefused   bool
+}
 
-	err := trial()
+// note counts the answer to a login. ofNew says that it was the changed one.
+func (t *trial) note(err error, ofNew bool) error {
 	switch {
 	case err == nil:
-		s.refusedTrials.Store(nil)
-	case bmc.Denied(err) && !untried(err):
-		budget.Spend(time.Now().UnixNano(), 1)
-		s.refusedTrials.Store(&budget)
+		t.count = nil
+	case bmc.JustRefused(err):
+		t.count, t.newRefused = t.count.Add(t.f.cfg.Clock(), ofNew), t.newRefused || ofNew
 	}
 	return err
 }
 
-// vetoOfSpentTrials answers errTrialsSpent. otherwise is the way through that needs no wait.
-func vetoOfSpentTrials(err error, otherwise string) (node.Kind, string) {
-	return node.Conflict, fmt.Sprintf("The new login was not tried, so nothing was changed: %v. Try again then, or %s.", err, otherwise)
+// left returns the count as it stands once the changed login is stored.
+func (t *trial) left() *node.LoginTrial {
+	if t.count == nil || !t.newRefused {
+		return &node.LoginTrial{Refused: t.count.Lifted()}
+	}
+	count := *t.count
+	count.OfOther = false
+	return &node.LoginTrial{Refused: &count}
 }
 
 // proved ends the trial of a new login.
@@ -77,13 +79,13 @@ func (a *nodeActor) newLogin(q *call, m node.UpdateNode, changed *node.Node) boo
 	}
 
 	d := a.f.driver(a.n, "power")
-	canTry := d != nil && d.NewLogin != nil && d.Power != nil
+	canTry := d != nil && d.NewLogin != nil && d.Password != nil
 	return canTry && a.n.Driver == changed.Driver && d.NewLogin(a.n, changed)
 }
 
 // prove tries the new login before the old one is dropped (L3), and hands the PATCH back with the verdict.
 func (a *nodeActor) prove(c actor.Context, q *call, m node.UpdateNode, changed *node.Node) {
-	f, self, old, s := a.f, c.Self(), a.n, a.seat
+	f, self, t := a.f, c.Self(), &trial{f: a.f, old: a.n, changed: changed, count: a.n.Refused}
 	if !f.running.begin() {
 		q.answer(nil, errDraining(q.msg, a.uuid))
 		return
@@ -93,44 +95,40 @@ func (a *nodeActor) prove(c actor.Context, q *call, m node.UpdateNode, changed *
 	go func() {
 		defer f.running.end()
 		if m.SwitchesDriver {
-			m.VetoKind, m.Veto = f.vetoOfDriver(s, changed)
+			m.VetoKind, m.Veto = t.vetoOfDriver()
 		} else {
-			m.VetoKind, m.Veto = f.vetoOfLogin(s, old, changed)
+			m.VetoKind, m.Veto = t.vetoOfLogin()
 		}
+		m.Trial = t.left()
 		q.msg = m
 		f.system.Root.Send(self, &proved{q})
+		if m.Veto != "" {
+			f.countRefusal(t.old, t.count)
+		}
 	}()
 }
 
 // vetoOfDriver refuses a new driver that cannot read the BMC. Which machine it finds there is judged after the change (I2).
-func (f *Fleet) vetoOfDriver(s *seat, changed *node.Node) (node.Kind, string) {
+func (t *trial) vetoOfDriver() (node.Kind, string) {
+	f, changed := t.f, t.changed
 	defer f.catch(new(error), "the trial of a driver failed in our own code", "node", changed.UUID)
 	ctx, cancel := context.WithTimeout(bmc.Insist(f.ctx), driverProofTime)
 	defer cancel()
 
-	err := s.tryLogin(func() error {
-		_, err := f.driver(changed, "power").Identifier.ReadIdentity(ctx, changed)
-		return err
-	})
-	switch {
-	case err == nil:
+	_, err := f.driver(changed, "power").Identifier.ReadIdentity(ctx, changed)
+	if t.note(err, true) == nil {
 		return "", ""
-	case errors.Is(err, errTrialsSpent):
-		return vetoOfSpentTrials(err, "set maintenance to store the driver without trying it")
 	}
 	return node.Invalid, fmt.Sprintf("Driver %s cannot read the BMC, so nothing was changed (%v). Repeat the change with the address, login or "+
 		"other driver_info that it needs, or set maintenance to store it without trying it.", changed.Driver, err)
 }
 
-// vetoOfLogin refuses a login only when it fails while the old one works, or when it could not be tried. A BMC that answers neither
-// says nothing about them.
-func (f *Fleet) vetoOfLogin(s *seat, old, changed *node.Node) (node.Kind, string) {
-	switch err := f.refusedLogin(s, f.driver(old, "power"), old, changed); {
+// vetoOfLogin refuses a login that fails, unless the old one is known to fail too, or the BMC is dead.
+func (t *trial) vetoOfLogin() (node.Kind, string) {
+	switch oldWorks, err := t.compareLogins(t.f.driver(t.old, "power")); {
 	case err == nil:
 		return "", ""
-	case errors.Is(err, errTrialsSpent):
-		return vetoOfSpentTrials(err, "give the BMC the new password, set maintenance, and try again in two minutes, when the open session has ended")
-	case untried(err), !bmc.Denied(err):
+	case !oldWorks, untried(err), !bmc.Denied(err):
 		return node.Conflict, fmt.Sprintf("Whether the new login is better than the present one could not be found out, so nothing was changed (%v). "+
 			"Try again in a minute. In maintenance, a login is stored unless the present one is seen to work.", err)
 	default:
@@ -146,41 +144,62 @@ func untried(err error) bool {
 	return errors.Is(err, bmc.ErrNoSlot) || errors.Is(err, bmc.ErrBusy) || errors.As(err, &b) && b.Unasked
 }
 
-// refusedLogin is the failure of the changed login, if the old one still works, or why it could not be tried. In maintenance, only
-// an old login that works refuses anything, so that a BMC which is out of order holds up no repair.
-func (f *Fleet) refusedLogin(s *seat, d *bmc.Driver, old, changed *node.Node) error {
-	defer f.catch(new(error), "the trial of a login failed in our own code", "node", old.UUID) // a panic refuses nothing
-	tryNew := func(limit time.Duration) error {
-		ctx, cancel := context.WithTimeoutCause(bmc.Insist(f.ctx), limit, errProofTime) // somebody may have changed the BMC just now
-		defer cancel()
-		return s.tryLogin(func() error {
-			_, err := d.Power.PowerState(ctx, changed)
-			return err
-		})
+// compareLogins returns why the changed login must not be stored. In maintenance, only an old login that works refuses anything, so
+// that a BMC which is out of order holds up no repair.
+func (t *trial) compareLogins(d *bmc.Driver) (oldWorks bool, _ error) {
+	defer t.f.catch(new(error), "the trial of a login failed in our own code", "node", t.old.UUID) // a panic refuses nothing
+	inMaintenance := t.old.Maintenance
+	err := t.tryNew(d, proofTime)
+	if err == nil || untried(err) && !inMaintenance {
+		return false, err
 	}
-	err := tryNew(proofTime)
-	if err == nil || untried(err) && !old.Maintenance {
-		return err
+	if t.old.Refused.OfStored() { // there is nothing to lose
+		return false, nil
 	}
 
-	// If the present login fails, the new one is stored whatever its trial would show.
-	unanswered := !untried(err) && !bmc.Denied(err) && !errors.Is(err, errTrialsSpent)
+	unanswered := !untried(err) && !bmc.Denied(err)
+	switch oldErr := t.tryOld(d); {
+	case oldErr == nil && unanswered:
+		return true, t.tryNew(d, slowProofTime)
+	case oldErr == nil:
+		return true, err
+	case bmc.Denied(oldErr), inMaintenance, unanswered && !t.answersPing(d):
+		return false, nil
+	default:
+		return false, fmt.Errorf("%w; the present login: %w", err, oldErr)
+	}
+}
+
+// tryNew always gets its try: somebody may have changed the BMC just now.
+func (t *trial) tryNew(d *bmc.Driver, limit time.Duration) error {
+	ctx, cancel := context.WithTimeoutCause(bmc.Insist(t.f.ctx), limit, errProofTime)
+	defer cancel()
+	_, err := d.Power.PowerState(ctx, t.changed)
+	return t.note(err, true)
+}
+
+// tryOld logs in anew. An open session would prove nothing, and would leave the refusal in the BMC's own count.
+func (t *trial) tryOld(d *bmc.Driver) error {
+	if t.count.Spent(t.f.cfg.Clock()) {
+		return errNotTried
+	}
 	limit := slowProofTime
-	if old.HasHold(node.HoldPower) { // the power sync has given that login time enough
+	if t.old.HasHold(node.HoldPower) { // the power sync has given that login time enough
 		limit = proofTime
 	}
-	ctx, cancelOld := operation.Clock(d, proofQueueTime).WithTimeout(f.ctx, limit, errProofTime)
-	defer cancelOld()
-	switch _, oldErr := d.Power.PowerState(ctx, old); {
-	case oldErr == nil && unanswered:
-		return tryNew(slowProofTime)
-	case oldErr == nil:
-		return err
-	case unanswered:
-		return nil
-	case untried(oldErr) && !bmc.Denied(oldErr) && !old.Maintenance: // the trial may have taken the last slot
-		return fmt.Errorf("%w; the present login: %w", err, oldErr)
-	default:
-		return nil
+	ctx, cancel := operation.Clock(d, proofQueueTime).WithTimeout(bmc.Insist(t.f.ctx), limit, errProofTime)
+	defer cancel()
+
+	err := d.Password.LogIn(ctx, t.old)
+	if bmc.ContactOf(err) == health.DemandsPassword {
+		err = nil
 	}
+	return t.note(err, false)
+}
+
+// answersPing tells a dead BMC from lost packets.
+func (t *trial) answersPing(d *bmc.Driver) bool {
+	ctx, cancel := context.WithTimeout(t.f.ctx, proofTime)
+	defer cancel()
+	return d.Ping != nil && d.Ping(ctx, t.old) == nil
 }

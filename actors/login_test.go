@@ -8,10 +8,11 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"slices"
 	"strings"
 	"testing"
 	"time"
+
+	"github.com/stretchr/testify/assert"
 
 	"ferrite/bmc"
 	"ferrite/internal/bubble"
@@ -24,6 +25,7 @@ type door struct {
 	*machine
 	password string
 	dead     bool
+	lossy    bool          // it answers a ping, and no login of the old password
 	takes    time.Duration // for each login
 	loses    int           // this many trials of the new password get no answer
 	full     error         // it is alive, but accepts no login
@@ -41,12 +43,12 @@ func (d *door) PowerState(ctx context.Context, n *node.Node) (node.PowerState, e
 		case p == "new" && d.loses > 0:
 			d.loses--
 			fallthrough
-		case d.dead:
+		case d.dead, d.lossy && p == "old":
 			out = &bmc.Error{Command: "power status", Err: errors.New("no answer")}
 		case d.full != nil && p == d.whom:
 			out = d.full
 		case p != d.password:
-			out = &bmc.Error{Command: "power status", Auth: true, Err: errors.New("wrong password")}
+			out = &bmc.Error{Command: "power status", Auth: true, Err: bmc.ErrLogin}
 		}
 	})
 	if takes > 0 && !ctxtime.Sleep(ctx, takes) {
@@ -55,11 +57,29 @@ func (d *door) PowerState(ctx context.Context, n *node.Node) (node.PowerState, e
 	return node.PowerOff, out
 }
 
+func (d *door) LogIn(ctx context.Context, n *node.Node) error {
+	_, err := d.PowerState(ctx, n)
+	return err
+}
+
+func (*door) SetPassword(context.Context, *node.Node, string, bmc.Permit) error {
+	return errors.ErrUnsupported
+}
+
+func (d *door) ping(context.Context, *node.Node) (err error) {
+	d.set(func() {
+		if d.dead {
+			err = errors.New("no answer")
+		}
+	})
+	return err
+}
+
 func TestANewLoginIsTriedBeforeTheOldOneIsDropped(t *testing.T) { // L3
 	for _, row := range []struct {
 		name        string
 		knows       string // by the BMC
-		dead        bool
+		dead, lossy bool
 		loses       int
 		takes       time.Duration
 		maintenance bool
@@ -72,6 +92,8 @@ func TestANewLoginIsTriedBeforeTheOldOneIsDropped(t *testing.T) { // L3
 		{name: "not yet changed at the BMC", knows: "old", wrong: node.Invalid, tried: "new old"},
 		{name: "neither is known", knows: "other", tried: "new old"},
 		{name: "no answer", knows: "old", dead: true, tried: "new old"},
+		{name: "packets of both are lost", knows: "old", lossy: true, loses: 1, wrong: node.Conflict, tried: "new old"},
+		{name: "refused, and packets of the old one are lost", knows: "old", lossy: true, wrong: node.Conflict, tried: "new old"},
 		{name: "slow with both", knows: "old", takes: 12 * time.Second, wrong: node.Invalid, tried: "new old new"},
 		{name: "slow to refuse", knows: "old", loses: 1, wrong: node.Invalid, tried: "new old new"},
 		{name: "answers only the old one", knows: "old", loses: 2, maintenance: true, wrong: node.Conflict, tried: "new old new"},
@@ -96,7 +118,8 @@ func TestANewLoginIsTriedBeforeTheOldOneIsDropped(t *testing.T) { // L3
 					drv.NewLogin = func(n, changed *node.Node) bool {
 						return n.DriverInfo["ipmi_password"] != changed.DriverInfo["ipmi_password"]
 					}
-					drv.Power = d
+					drv.Power, drv.Password = d, d
+					drv.Ping = d.ping
 				})
 				d.machine = w.m
 				id := w.create(func(n *node.Node) { n.DriverInfo["ipmi_password"] = "old" })
@@ -107,7 +130,7 @@ func TestANewLoginIsTriedBeforeTheOldOneIsDropped(t *testing.T) { // L3
 				}
 				d.set(func() {
 					d.password, d.dead, d.full, d.whom, d.tried = row.knows, row.dead, row.full, cmp.Or(row.whom, "new"), nil
-					d.loses, d.takes = row.loses, row.takes
+					d.loses, d.takes, d.lossy = row.loses, row.takes, row.lossy
 				})
 				n, _ := w.store.Node(id)
 				want := n.Clone()
@@ -139,19 +162,19 @@ func TestANewLoginIsTriedBeforeTheOldOneIsDropped(t *testing.T) { // L3
 	}
 }
 
-func TestAtMostTwoTrialsAreRefusedInAnHour(t *testing.T) { // L3
+func TestTrialsAddToTheAccountsCount(t *testing.T) { // S28
 	bubble.Test(t, func(t *testing.T) {
-		d := &door{password: "right"}
+		d := &door{password: "old"}
 		w := newWorld(t, func(c *Config) {
 			drv := c.Drivers["ipmitool"]
 			drv.NewLogin = func(_, _ *node.Node) bool { return true }
-			drv.Power = d
+			drv.Power, drv.Password = d, d
 		})
 		d.machine = w.m
-		id := w.create(func(n *node.Node) { n.DriverInfo["ipmi_password"] = "right" })
+		id := w.create(func(n *node.Node) { n.DriverInfo["ipmi_password"] = "old" })
 		w.must(id, node.SetProvision{Verb: "manage"})
 		w.wait(id, "manageable", func(n *node.Node) bool { return n.ProvisionState == node.Manageable && idle(n) })
-		patch := func(password string, wanted node.Kind, isTried bool) {
+		patch := func(password string, wanted node.Kind, tried string, count int) {
 			t.Helper()
 			d.set(func() { d.tried = nil })
 			n, _ := w.store.Node(id)
@@ -162,24 +185,22 @@ func TestAtMostTwoTrialsAreRefusedInAnHour(t *testing.T) { // L3
 			if e, refused := errors.AsType[*node.Error](err); refused && e.Kind != wanted || !refused && wanted != "" {
 				t.Fatalf("%s was answered with %v, wanted %q", password, err, wanted)
 			}
-			d.set(func() {
-				if slices.Contains(d.tried, password) != isTried {
-					t.Errorf("for %s, the BMC saw %q", password, d.tried)
-				}
-			})
+			time.Sleep(time.Second)
+			d.set(func() { assert.Equal(t, tried, strings.Join(d.tried, " ")) })
+			n, _ = w.store.Node(id)
+			assert.Equal(t, count, cmp.Or(n.Refused, &node.Refusal{}).Times, password)
 		}
 
-		patch("stale", node.Invalid, true)
-		patch("right", "", true) // an accepted login ends the count
-		patch("stale", node.Invalid, true)
-		patch("older", node.Invalid, true)
-		time.Sleep(59 * time.Minute)
-		patch("stale", node.Conflict, false)
+		for range 3 { // the old login resets the BMC's count
+			patch("typo", node.Invalid, "typo old", 0)
+		}
+		d.set(func() { d.lossy = true })
+		patch("typo", node.Conflict, "typo old", 1)
+		patch("typo", node.Conflict, "typo", 2)
 
-		time.Sleep(2 * time.Minute)
-		patch("stale", node.Invalid, true)
-		patch("stale", node.Invalid, true)
-		d.set(func() { d.password = "changed" })
-		patch("changed", "", false) // there is no working login to protect
+		d.set(func() { d.lossy, d.password = false, "changed" })
+		patch("changed", "", "changed", 0) // a changed login always gets its try
+		d.set(func() { d.password = "third" })
+		patch("typo", "", "typo changed", 2)
 	})
 }

@@ -5,7 +5,6 @@ package actors
 
 import (
 	"slices"
-	"time"
 
 	"ferrite/internal/errcode"
 	"ferrite/node"
@@ -22,15 +21,24 @@ func (f *Fleet) atSameHost(n *node.Node) *node.Node {
 	return nil
 }
 
-// mayRead refuses a reading request while its login could lock the account (S26).
-func (f *Fleet) mayRead(n *node.Node, m node.Msg) error {
-	switch {
-	case n.ChangesPassword():
+// mayRead refuses a reading request while its login could be one with the wrong password (S26).
+func mayRead(n *node.Node, m node.Msg) error {
+	if n.ChangesPassword() {
 		return node.Refuse(m.MsgName(), n, node.Conflict, "The BMC of node %s is getting a new password. Try again in a minute.", n.UUID).WithCode(errcode.Busy)
-	case n.LoginsReserved(f.cfg.Clock()):
-		return node.Refuse(m.MsgName(), n, node.Conflict, "The BMC of node %s is not read until %s, because a change of its password has failed: see last_error.",
-			n.UUID, n.Refused.Until.UTC().Format(time.RFC3339))
-	default:
-		return nil
+	}
+	return nil
+}
+
+// countRefusal stores a count that no outcome of an operation carries (S28); nil is ignored.
+func (f *Fleet) countRefusal(n *node.Node, count *node.Refusal) {
+	if count != nil && count != n.Refused {
+		f.post(n.UUID, nil, &outcome{msg: node.LoginRefused{Rev: n.Rev, Refused: count}})
+	}
+}
+
+// AddRefusal counts a refusal of a node's stored login that its power sync has not seen.
+func (f *Fleet) AddRefusal(uuid string) {
+	if n, found := f.cfg.Store.Node(uuid); found {
+		f.countRefusal(n, n.Refused.Add(f.cfg.Clock(), false))
 	}
 }

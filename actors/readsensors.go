@@ -40,7 +40,7 @@ func readsSensors(m node.Msg) bool {
 // readSensors answers these messages. Identical requests share a reading while it runs. The key has the revision, so that a read after
 // a change never joins a read from before it.
 func (f *Fleet) readSensors(ctx context.Context, n *node.Node, meta node.Meta, m node.Msg) (any, error) {
-	if err := f.mayRead(n, m); err != nil {
+	if err := mayRead(n, m); err != nil {
 		return nil, err
 	}
 	result := f.reads.DoChan(fmt.Sprintf("%s %d %T%v", n.UUID, n.Rev, m, m), func() (value any, err error) {
@@ -50,7 +50,9 @@ func (f *Fleet) readSensors(ctx context.Context, n *node.Node, meta node.Meta, m
 		defer f.running.end()
 		defer func() { err = asNodeError(err, m, n.UUID) }()
 		defer f.catch(&err, "a look at a machine failed in our own code", "node", n.UUID, "op", m.MsgName())
-		return f.readFromBMC(asked(f.ctx, meta), n, m)
+		value, err = f.readFromBMC(asked(f.ctx, meta), n, m)
+		f.countRefusal(n, bmc.RefusalIn(err))
+		return value, err
 	})
 	if end, limited := ctx.Deadline(); limited && meta.RequestID != "" {
 		var cancel context.CancelFunc

@@ -80,7 +80,7 @@ func TestARefusedLoginIsRecorded(t *testing.T) { // P1, P2
 	})
 }
 
-// New credentials clear the refusal; unrelated changes do not. Clients see none of it.
+// New credentials end the pause; unrelated changes do not. Clients see none of it.
 func TestAnotherLoginIsNotRefusedYet(t *testing.T) { // P7
 	for _, row := range []struct {
 		name   string
@@ -108,7 +108,7 @@ func TestAnotherLoginIsNotRefusedYet(t *testing.T) { // P7
 				want := n.Clone()
 				row.change(want)
 				w.must(id, node.UpdateNode{Base: n.Outer, Want: want, Changed: []string{"driver_info", "properties"}})
-				if n, _ = w.store.Node(id); (n.Refused == nil) != row.ends {
+				if n, _ = w.store.Node(id); n.Refused.OfStored() == row.ends {
 					t.Errorf("recorded after it: %+v", n.Refused)
 				}
 			})

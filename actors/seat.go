@@ -6,12 +6,10 @@ package actors
 import (
 	"context"
 	"sync"
-	"sync/atomic"
 	"time"
 
 	"github.com/asynkron/protoactor-go/actor"
 
-	"ferrite/internal/shared/lockout"
 	"ferrite/internal/wallclock"
 	"ferrite/node"
 )
@@ -20,8 +18,6 @@ import (
 // holds a running actor only while there is work (S22).
 type seat struct {
 	since time.Time // of the activation, with its monotonic reading
-
-	refusedTrials atomic.Pointer[lockout.Budget] // of new logins; nil = none was refused
 
 	mu   sync.Mutex // guards the fields below; it is taken after Fleet.mu
 	pid  *actor.PID // nil = no actor runs

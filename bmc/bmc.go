@@ -409,6 +409,20 @@ func Denied(err error) bool {
 	return ok && b.Auth
 }
 
+// RefusalIn returns the count of refused logins that an error carries, or nil.
+func RefusalIn(err error) *node.Refusal {
+	if b, ok := errors.AsType[*Error](err); ok {
+		return b.Refused
+	}
+	return nil
+}
+
+// JustRefused reports whether the BMC has answered the call's own login with a refusal.
+func JustRefused(err error) bool {
+	b, ok := errors.AsType[*Error](err)
+	return ok && !b.Unasked && errors.Is(err, ErrLogin)
+}
+
 // Reached reports whether an error proves that the network to the BMC works.
 func Reached(err error) bool {
 	b, ok := errors.AsType[*Error](err)

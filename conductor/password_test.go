@@ -6,6 +6,8 @@ package conductor
 import (
 	"encoding/json"
 	"fmt"
+	"maps"
+	"strings"
 	"testing"
 	"time"
 
@@ -15,6 +17,7 @@ import (
 	"ferrite/internal/slow"
 	"ferrite/node"
 	"ferrite/sim"
+	simredfish "ferrite/sim/redfish"
 	"ferrite/sim/simtest"
 )
 
@@ -69,6 +72,10 @@ func (p passwordTrial) staysInSync() {
 	assert.Nil(p.t, n.Refused, p.name)
 }
 
+func (p passwordTrial) store(status int, password string) {
+	p.want(status, "PATCH", "nodes/"+p.name, fmt.Sprintf(`[{"op":"add","path":"/driver_info/%s","value":%q}]`, p.field, password))
+}
+
 func (p passwordTrial) setFault(f sim.PasswordFault) { require.NoError(p.t, p.bmc.SetPasswordFault(f)) }
 
 var passwordCases = map[string]func(p passwordTrial){
@@ -103,18 +110,40 @@ var passwordCases = map[string]func(p passwordTrial){
 	},
 	"garbles": func(p passwordTrial) {
 		p.setFault(sim.PasswordGarbles)
-		p.fails(node.PasswordUnproven, "neither")
+		p.fails(node.PasswordUnproven, "refused both")
 		p.bmc.RestartController() // the power sync would have to log in
 		time.Sleep(55 * time.Minute)
 		p.put(409, "repeat the command after")
-		p.want(409, "GET", "x/nodes/"+p.name+"/sensors", "", "is not read until")
-		p.want(409, "GET", "nodes/"+p.name+"/management/boot_device", "", "is not read until")
 		assert.Equal(p.t, 2, p.bmc.Account().Refused, p.name)
+		p.want(200, "GET", "x/problems", "", p.name, "refuses the login")
 
-		p.bmc.SetPassword("password")
+		p.bmc.SetPassword("by hand")
 		p.setFault("")
-		time.Sleep(6 * time.Minute)
+		p.store(200, "by hand")
 		p.succeeds()
+	},
+	"is silent after the change": func(p passwordTrial) {
+		p.put(202)
+		for p.bmc.Account().Changes == 0 {
+			time.Sleep(time.Second)
+		}
+		p.bmc.SetDead(true)
+		p.fails(node.PasswordFailed, "has not answered")
+		assert.NotContains(p.t, p.want(200, "GET", "nodes/"+p.name, ""), newPassword)
+
+		p.bmc.SetDead(false)
+		p.bmc.RestartController()
+		time.Sleep(10 * time.Minute)
+		assert.Equal(p.t, newPassword, p.record(p.name).DriverInfo[p.field], p.name)
+		p.staysInSync()
+	},
+	"typos": func(p passwordTrial) {
+		for range 3 {
+			p.store(400, "typo")
+		}
+		p.bmc.SetPassword("by hand")
+		p.store(200, "by hand")
+		p.staysInSync()
 	},
 	"restored": func(p passwordTrial) {
 		p.bmc.SetPassword(newPassword)
@@ -135,6 +164,7 @@ func TestPasswordsAreChangedWithoutALockout(t *testing.T) {
 	slow.Test(t, "it runs a whole conductor")
 	onFakeClock(t, func(t *testing.T) {
 		r := &guardRig{flowRig: flowRig{t: t}, cfg: settings(t)}
+		r.cfg.Health.Interval = 15 * time.Minute
 		r.c = start(t, r.cfg)
 		r.bmcs = simtest.Fleet(t, func(c *sim.Config) { c.BMCs = 2 * len(passwordCases) })
 		r.redfish = simtest.Redfish(t, r.bmcs, "")
@@ -143,7 +173,7 @@ func TestPasswordsAreChangedWithoutALockout(t *testing.T) {
 		for what, play := range passwordCases {
 			for _, driver := range []string{"ipmi", "redfish"} {
 				i := len(scenarios)
-				p := passwordTrial{r, what + "-" + driver, driver + "_password", r.bmcs.BMC(i)}
+				p := passwordTrial{r, strings.ReplaceAll(what, " ", "-") + "-" + driver, driver + "_password", r.bmcs.BMC(i)}
 				body := simulatedNode(r.bmcs, i, p.name, "")
 				if driver == "redfish" {
 					info, _ := json.Marshal(r.redfish.DriverInfo(i))
@@ -167,5 +197,128 @@ func TestPasswordsAreChangedWithoutALockout(t *testing.T) {
 		r.want(409, "PUT", "x/nodes/twin/bmc-password", passwordRequest, "also serves node")
 		r.want(201, "POST", "nodes", `{"name":"fake","driver":"fake-hardware"}`)
 		r.want(400, "PUT", "x/nodes/fake/bmc-password", passwordRequest, "cannot change the password")
+	})
+}
+
+// enrolled makes a node of a simulated BMC that is not verified. info changes its driver_info.
+func enrolled(r *guardRig, i int, driver string, info map[string]any) passwordTrial {
+	p := passwordTrial{r, fmt.Sprint(driver, i), driver + "_password", r.bmcs.BMC(i)}
+	all := r.redfish.DriverInfo(i)
+	if driver == "ipmi" {
+		all = ipmiInfo(r, i)
+	}
+	maps.Copy(all, info)
+	body, _ := json.Marshal(map[string]any{"name": p.name, "driver": driver, "driver_info": all})
+	r.want(201, "POST", "nodes", string(body))
+	return p
+}
+
+func ipmiInfo(r *guardRig, i int) map[string]any {
+	at := r.bmcs.Addr(i)
+	return map[string]any{"ipmi_address": at.Addr().String(), "ipmi_port": at.Port(), "ipmi_username": "admin", "ipmi_password": "password"}
+}
+
+func (p passwordTrial) verify(state string) {
+	p.ask(202, p.name, "manage", "")
+	p.settles(p.name, state)
+}
+
+func withPasswordRig(t *testing.T, change func(*sim.Config), play func(*guardRig)) {
+	slow.Test(t, "it runs a whole conductor")
+	onFakeClock(t, func(t *testing.T) {
+		r := &guardRig{flowRig: flowRig{t: t}, cfg: settings(t)}
+		r.cfg.Health.Interval = 15 * time.Minute
+		r.c = start(t, r.cfg)
+		r.bmcs = simtest.Fleet(t, change)
+		r.redfish = simtest.Redfish(t, r.bmcs, "")
+		play(r)
+	})
+}
+
+func TestAChangeCountsTheRefusalOfAVerification(t *testing.T) { // S28
+	withPasswordRig(t, func(c *sim.Config) { c.BMCs = 2 }, func(r *guardRig) {
+		for i, driver := range []string{"ipmi", "redfish"} {
+			p := enrolled(r, i, driver, nil)
+			p.bmc.SetPassword("not the sheet's")
+			p.verify("enroll")
+			p.fails(node.PasswordFailed, "refused two logins")
+			assert.Equal(r.t, 2, p.bmc.Account().MostRefused)
+
+			p.store(200, "not the sheet's")
+			p.succeeds()
+		}
+	})
+}
+
+func TestAServersFailuresAreWaitedOut(t *testing.T) {
+	withPasswordRig(t, nil, func(r *guardRig) {
+		p := enrolled(r, 0, "redfish", nil)
+		var failsTill time.Time
+		r.redfish.BMC(0).SetMishaps(func(method, _ string) simredfish.Mishap {
+			if method == "PATCH" {
+				failsTill = time.Now().Add(2 * time.Minute)
+			} else if time.Now().Before(failsTill) {
+				return simredfish.ServerError
+			}
+			return ""
+		})
+		p.succeeds()
+		assert.Zero(r.t, p.bmc.Account().Refused)
+	})
+}
+
+func TestAnExpiredPasswordIsNotConfirmed(t *testing.T) {
+	withPasswordRig(t, nil, func(r *guardRig) {
+		p := enrolled(r, 0, "redfish", nil)
+		p.verify("manageable")
+		p.succeeds()
+		p.bmc.SetForcedChange(true)
+		time.Sleep(10 * time.Minute)
+		r.want(200, "GET", "x/problems", "", "demands a new password")
+		assert.Contains(r.t, p.change().LastError, "with a new key")
+	})
+}
+
+func TestTheCopyOfALoginChangesOnlyAfterItsOwnProof(t *testing.T) {
+	withPasswordRig(t, func(c *sim.Config) { c.BMCs = 3 }, func(r *guardRig) {
+		same := enrolled(r, 0, "redfish", ipmiInfo(r, 0))
+		same.succeeds()
+		assert.Equal(r.t, newPassword, r.record(same.name).DriverInfo["ipmi_password"])
+
+		apart := enrolled(r, 1, "redfish", ipmiInfo(r, 2))
+		apart.succeeds()
+		assert.Equal(r.t, "password", r.record(apart.name).DriverInfo["ipmi_password"])
+		r.want(200, "GET", "nodes/"+apart.name+"/history", "", "ipmi_password stays as it was")
+	})
+}
+
+func TestNoPasswordIsChangedWhereAnotherNodesMachineAnswers(t *testing.T) {
+	withPasswordRig(t, func(c *sim.Config) { c.BMCs = 2 }, func(r *guardRig) {
+		first := enrolled(r, 0, "ipmi", nil)
+		first.verify("manageable")
+		r.want(202, "PUT", "nodes/"+first.name+"/maintenance", "{}")
+		second := enrolled(r, 1, "ipmi", nil)
+		r.bmcs.ExchangeAddresses(0, 1) // the first one's lease moves to where the sheet expects a new machine
+
+		second.fails(node.PasswordFailed, "No password was changed")
+		assert.Zero(r.t, first.bmc.Account().Changes)
+	})
+}
+
+func TestLostPacketsCostNoPassword(t *testing.T) {
+	const machines = 100
+	withPasswordRig(t, func(c *sim.Config) { c.BMCs, c.Loss = machines, 0.05 }, func(r *guardRig) {
+		scenarios := map[string]func(flowRig){}
+		for i := range machines {
+			scenarios[fmt.Sprint(i)] = func(flowRig) {
+				p := enrolled(r, i, "ipmi", nil)
+				if p.change().LastError != "" { // three lost copies in a row pause a first login
+					p.succeeds()
+				}
+				assert.Equal(r.t, newPassword, r.record(p.name).DriverInfo[p.field], p.name)
+				assert.LessOrEqual(r.t, p.bmc.Account().MostRefused, node.MaxRefusals, p.name)
+			}
+		}
+		r.together(scenarios)
 	})
 }

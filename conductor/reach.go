@@ -29,6 +29,7 @@ func (c *Conductor) watchReach() {
 		Needed:  c.hasUniqueDrivers,
 		Name:    c.nameOfNode,
 		Missed:  sweep.NoteMissed,
+		Refused: c.fleet.AddRefusal,
 		Logger:  c.log,
 	}
 	c.spawn("reach", func(ctx context.Context) error { return c.bmcReach.Run(ctx, cfg) })

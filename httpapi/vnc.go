@@ -108,8 +108,8 @@ func openVNC(r *request) error {
 	if n == nil {
 		return refuse(node.Forbidden, `This console link is wrong or has expired, or the console was disabled. Get a new one from the node's page or "baremetal node console show".`)
 	}
-	if n.LoginsReserved(time.Now()) { // S26
-		return refuse(node.Conflict, "The BMC's password is being changed, or that has failed. Try again later.")
+	if n.ChangesPassword() || n.Refused.Spent(time.Now()) { // S26, S28
+		return refuse(node.Conflict, "The BMC's password is being changed, or was refused twice. Try again when the node's power is read again.")
 	}
 	if !r.wantsWebSocket() {
 		r.validator.volatile = true

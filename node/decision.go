@@ -71,6 +71,7 @@ type Effect struct {
 	Step    StepSpec      // RunStep, FollowStep
 	Task    string        // FollowStep: ID of the remote task
 	Device  string        // SetBoot, InsertMedia; SwitchIndicator: its name
+	Twins   []string      // TryPassword: power interfaces that try the password too, once it is accepted
 	Devices []string      // EjectMedia: none = all
 	URL     string        // InsertMedia; may hold a secret
 	Mode    string        // SwitchBootMode; SwitchIndicator: its state
@@ -102,6 +103,9 @@ type Done struct {
 	Address      string      // resolved address of the BMC's host name; "" = it has no host name
 	Err          string      // error of the command or of the wait
 	LoginRefused bool        // with Err, ReadErr or Poll: the BMC has refused the login
+	Refused      *Refusal    // with LoginRefused: the driver's count; nil = it has not said
+	Demanded     bool        // TryPassword: the BMC demands a new password
+	Twins        []string    // TryPassword: the keys of driver_info whose protocols have accepted the password too
 	Taken        bool        // with Err: the BMC has accepted the command
 	Unknown      bool        // with Err: the command may or may not have been executed
 	OtherWay     bool        // DrivePower, with Err: nothing was done, and the reboot must take its other way

@@ -97,6 +97,7 @@ type Facts struct {
 	NotesParents      bool            // the cluster's version allows OffWithParent
 	NotesCopies       bool            // the cluster's version allows Node.Copies
 	NotesPasswords    bool            // the cluster's version allows NewerPasswordKey
+	KeepsPasswords    bool            // the cluster's version allows KeptPasswordKey
 	SparesUpdates     bool            // the cluster's version allows Intent.SparesUpdate
 	TimesErrors       bool            // the cluster's version allows ErrorSince
 	ChangesPasswords  bool            // SetBMCPassword: the driver can

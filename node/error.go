@@ -118,7 +118,7 @@ const (
 // LoginFails reports whether the node's readings fail, or its last operation has failed, because the BMC refuses the login.
 func (n *Node) LoginFails() bool {
 	switch {
-	case n.Refused != nil && n.SyncFails > 0: // the power sync sets last_error only when it gives up
+	case n.Refused.OfStored() && n.SyncFails > 0: // the power sync sets last_error only when it gives up
 		return true
 	case n.ErrorCause == "": // a record up to 0.3.0 has only the text
 		return n.oldLoginFails()

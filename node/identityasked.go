@@ -49,7 +49,7 @@ func AfterReading(known *KnownMachine, shown Identity) (_ Question, foreign bool
 // AwaitsIdentity reports whether a node's BMC is to be asked for its machine, even while the power sync does not read it.
 func (n *Node) AwaitsIdentity() bool {
 	switch {
-	case n.Intent != nil, n.Refused != nil: // one more refused login could lock the account
+	case n.Intent != nil, n.Refused.OfStored(): // one more refused login could lock the account
 		return false
 	case n.WrongMachine(): // nothing else would notice that its own machine is back (I3)
 		return true

@@ -90,6 +90,8 @@ type (
 		Veto            string // why the owner refuses it although the rules allow it, "" = it does not
 		VetoKind        Kind   // of Veto, "" = Invalid
 
+		Trial *LoginTrial `json:"-"` // by the owner; nil = it has not tried the new login
+
 		Only    *Reasons `json:",omitzero"` // what ends if it unsets maintenance; nil = the whole maintenance
 		Enrolls bool     `json:",omitzero"` // a repeated enrollment sends it; see NewerPasswordKey
 	}

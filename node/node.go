@@ -87,7 +87,7 @@ type Node struct {
 	Intent    *Intent  // S8: the operation under way; nil = none, and then there is no reservation
 	Paused    *Intent  // the operation that waits for an external event; it runs nothing here and does not reserve the node
 	SyncFails int      // P2: consecutive power-sync failures or mismatches
-	Refused   *Refusal // the BMC's refusal of the login that driver_info gives; nil = none since a login was accepted or changed
+	Refused   *Refusal // S28: of the account that driver_info names; nil = none since a login was accepted
 	Resolved  string   // last resolved address of the BMC's host name; "" = no host name, or never resolved
 	Shared    string   // S15: why the power sync does not switch the machine, as last_error says when nothing else does; "" = it does
 	Overdue   *Overdue // target that the last power command had not reached when its operation ended; nil = none

@@ -20,7 +20,7 @@ func (n *Node) LoggedIn() bool {
 	if n.Unproven || n.ProvisionState == Enroll || n.ProvisionState == Verifying {
 		return false
 	}
-	return n.Refused == nil || n.PowerState != PowerUnknown
+	return !n.Refused.OfStored() || n.PowerState != PowerUnknown
 }
 
 // Contends reports whether a node keeps the power sync of other nodes from switching its machine. The sync does not read a node in

@@ -104,7 +104,7 @@ func (b *BMC) rakp1(p, out []byte) int {
 			name = ""
 		}
 	}
-	if b.account.unproven {
+	if b.account.unproven && s.user == nil { // a copy within its session is the same login
 		b.countRefusal()
 	}
 	switch {

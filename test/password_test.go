@@ -198,7 +198,7 @@ func TestARepeatedPasswordChangeMindsWhatWentBefore(t *testing.T) {
 		return command.out.String()
 	}
 
-	assert.Regexp(t, `(?s)changed: n2.*n1 failed: The BMC has accepted neither`, change("n[1-2]"))
+	assert.Regexp(t, `(?s)changed: n2.*n1 failed: The BMC has refused both`, change("n[1-2]"))
 	assert.Contains(t, change("n[0-1]"), "n0 failed: not asked")
 	assert.Equal(t, factoryPassword, farm.get(0)["password"])
 

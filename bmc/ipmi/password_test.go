@@ -22,27 +22,45 @@ import (
 	"ferrite/sim"
 )
 
-const (
-	newPassword = "Kq7mW4-zT9xH2bR"
+const newPassword = "Kq7mW4-zT9xH2bR"
 
-	succeeds bmc.PasswordFailure = -1
+// How a call has ended.
+const (
+	succeeds = "succeeds"
+	refused  = "the login is refused"
+	silent   = "silent"
+	declined = "declined"
+	unknown  = "unknown"
 )
 
-func failureOf(t *testing.T, err error) bmc.PasswordFailure {
+func failureOf(t *testing.T, err error) string {
 	t.Helper()
 	if err == nil {
 		return succeeds
 	}
-	e, typed := errors.AsType[*bmc.PasswordError](err)
-	require.True(t, typed, "%v", err)
 	assert.NotContains(t, err.Error(), newPassword)
-	return e.Failure
+	switch b, _ := errors.AsType[*bmc.Error](err); {
+	case bmc.JustRefused(err):
+		return refused
+	case b != nil && b.Unknown:
+		return unknown
+	case b != nil && b.Later, errors.Is(err, bmc.ErrNoSlot):
+		return silent
+	default:
+		return declined
+	}
+}
+
+func tryLogin(t *testing.T, d *bmc.Driver, n *node.Node, password string) error {
+	n = n.Clone()
+	n.DriverInfo = node.With(n.DriverInfo, "ipmi_password", password)
+	return d.Password.LogIn(bmc.Insist(t.Context()), n)
 }
 
 func TestAPasswordIsChanged(t *testing.T) {
 	for _, fault := range []sim.Fault{
 		"", sim.Duplicate, sim.Late, sim.Reordered, sim.Padding, sim.OpenBMC, sim.Suite17Role, sim.Suite17Full, sim.Suite17Only, sim.Password16,
-		sim.Checksums, sim.Gaps, sim.Supermicro20, sim.Sun20, sim.MuteCapabilities,
+		sim.Checksums, sim.Gaps, sim.Supermicro20, sim.Sun20, sim.MuteCapabilities, sim.Suite17User,
 	} {
 		t.Run(string(fault), func(t *testing.T) {
 			onFakeClock(t, func(t *testing.T) {
@@ -51,10 +69,10 @@ func TestAPasswordIsChanged(t *testing.T) {
 				require.NoError(t, b.SetFault(fault))
 
 				require.NoError(t, d.Password.SetPassword(t.Context(), n, newPassword, bmctest.Permit{}))
-				require.NoError(t, d.Password.TryLogin(t.Context(), n, newPassword))
+				require.NoError(t, tryLogin(t, d, n, newPassword))
 				assert.Equal(t, sim.Account{Password: newPassword, Changes: 1}, b.Account())
-				assert.Zero(t, b.Sessions())
-				assert.Equal(t, bmc.LoginRefused, failureOf(t, d.Password.TryLogin(t.Context(), n, "password")))
+				assert.Equal(t, 1, b.Sessions())
+				assert.Equal(t, refused, failureOf(t, tryLogin(t, d, n, "password")))
 				assert.Equal(t, 1, b.Account().Refused)
 			})
 		})
@@ -69,24 +87,24 @@ func TestAFailedChangeSaysHowFarItHasCome(t *testing.T) {
 	for name, c := range map[string]struct {
 		prepare func(*sim.BMC)
 		info    []any
-		want    bmc.PasswordFailure
+		want    string
 		account sim.Account
 	}{
-		"dead":           {func(b *sim.BMC) { b.SetDead(true) }, nil, bmc.LoginUnsent, sim.Account{Password: old}},
-		"full":           {fault(sim.Full), nil, bmc.LoginUnsent, sim.Account{Password: old}},
-		"bad info":       {fault(""), []any{"ipmi_priv_level", "king"}, bmc.LoginUnsent, sim.Account{Password: old}},
-		"wrong password": {fault(""), []any{"ipmi_password", "wrong"}, bmc.LoginRefused, sim.Account{Password: old, Refused: 1, MostRefused: 1}},
-		"mute":           {fault(sim.MuteLogin), []any{"ipmi_username", "x"}, bmc.LoginUnanswered, sim.Account{Password: old, Refused: 1, MostRefused: 1}},
-		"broken suite":   {fault(sim.Suite17Empty), nil, bmc.LoginUnanswered, sim.Account{Password: old, Refused: 1, MostRefused: 1}},
-		"operator":       {fault(""), []any{"ipmi_priv_level", "OPERATOR"}, bmc.ChangeRefused, sim.Account{Password: old}},
-		"pyghmi":         {fault(sim.Pyghmi), nil, bmc.ChangeRefused, sim.Account{Password: old}},
-		"busy":           {reacts(sim.IsBusy), nil, bmc.ChangeRefused, sim.Account{Password: old}},
-		"vague":          {reacts(sim.TimesOut), nil, bmc.ChangeUnknown, sim.Account{Password: old}},
-		"lost answer":    {reacts(sim.LosesAnswer), nil, bmc.ChangeUnknown, sim.Account{Password: newPassword, Changes: 1}},
-		"refuses":        {mishandles(sim.PasswordRefuses), nil, bmc.ChangeRefused, sim.Account{Password: old, Changes: 1}},
+		"dead":           {func(b *sim.BMC) { b.SetDead(true) }, nil, silent, sim.Account{Password: old}},
+		"full":           {fault(sim.Full), nil, silent, sim.Account{Password: old}},
+		"bad info":       {fault(""), []any{"ipmi_priv_level", "king"}, declined, sim.Account{Password: old}},
+		"wrong password": {fault(""), []any{"ipmi_password", "wrong"}, refused, sim.Account{Password: old, Refused: 1, MostRefused: 1}},
+		"mute":           {fault(sim.MuteLogin), []any{"ipmi_username", "x"}, declined, sim.Account{Password: old, Refused: 3, MostRefused: 3}},
+		"broken suite":   {fault(sim.Suite17Empty), nil, succeeds, sim.Account{Password: newPassword, Changes: 1, Refused: 1, MostRefused: 1}},
+		"operator":       {fault(""), []any{"ipmi_priv_level", "OPERATOR"}, declined, sim.Account{Password: old}},
+		"pyghmi":         {fault(sim.Pyghmi), nil, declined, sim.Account{Password: old}},
+		"busy":           {reacts(sim.IsBusy), nil, silent, sim.Account{Password: old}},
+		"vague":          {reacts(sim.TimesOut), nil, unknown, sim.Account{Password: old}},
+		"lost answers":   {reacts(sim.LosesAnswer), nil, refused, sim.Account{Password: newPassword, Changes: 3, Refused: 1, MostRefused: 1}},
+		"refuses":        {mishandles(sim.PasswordRefuses), nil, declined, sim.Account{Password: old, Changes: 1}},
 		"strict":         {mishandles(sim.PasswordStrict), nil, succeeds, sim.Account{Password: newPassword, Changes: 1}},
 		"ignores":        {mishandles(sim.PasswordIgnores), nil, succeeds, sim.Account{Password: old, Changes: 1}},
-		"misreports":     {mishandles(sim.PasswordMisreports), nil, bmc.ChangeRefused, sim.Account{Password: newPassword, Changes: 1}},
+		"misreports":     {mishandles(sim.PasswordMisreports), nil, declined, sim.Account{Password: newPassword, Changes: 1}},
 		"garbles":        {mishandles(sim.PasswordGarbles), nil, succeeds, sim.Account{Password: newPassword[:14], Changes: 1}},
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -98,8 +116,6 @@ func TestAFailedChangeSaysHowFarItHasCome(t *testing.T) {
 				assert.Equal(t, c.want, failureOf(t, err), "%v", err)
 				require.NoError(t, b.SetPasswordFault(""))
 				assert.Equal(t, c.account, b.Account())
-				assert.LessOrEqual(t, b.Reacted(), 1)
-				assert.Zero(t, b.Sessions())
 			})
 		})
 	}
@@ -119,12 +135,12 @@ func TestAPasswordIsNotChangedWithoutTheRight(t *testing.T) { // S10, I2
 		f, cfg := fleet(t, nil), quick()
 		n, d := at(f.Addr(0)), started(t, cfg).Driver()
 		require.ErrorIs(t, d.Password.SetPassword(t.Context(), n, newPassword, nil), bmc.ErrPermit)
-		assert.Equal(t, bmc.LoginUnsent, failureOf(t, d.Password.SetPassword(t.Context(), n, newPassword+"17", bmctest.Permit{})))
+		assert.Equal(t, declined, failureOf(t, d.Password.SetPassword(t.Context(), n, newPassword+"17", bmctest.Permit{})))
 
 		cfg.Witness = otherMachine{}
 		err := started(t, cfg).Driver().Password.SetPassword(t.Context(), n, newPassword, bmctest.Permit{})
 		require.ErrorIs(t, err, bmc.ErrOtherMachine)
-		assert.Equal(t, bmc.ChangeRefused, failureOf(t, err))
+		assert.Equal(t, declined, failureOf(t, err))
 		assert.Zero(t, f.BMC(0).Account().Changes)
 	})
 }
@@ -137,35 +153,36 @@ func TestAnotherUsersPasswordIsNotChanged(t *testing.T) {
 			}
 		})
 		err := started(t, quick()).Driver().Password.SetPassword(t.Context(), at(f.Addr(0)), newPassword, bmctest.Permit{})
-		assert.Equal(t, bmc.ChangeRefused, failureOf(t, err))
+		assert.Equal(t, declined, failureOf(t, err))
 	})
 }
 
-func TestATrialAndTheReadingsLeaveEachOtherAlone(t *testing.T) {
+func TestANewPasswordBeginsWithTheSuiteThatWorks(t *testing.T) {
 	onFakeClock(t, func(t *testing.T) {
-		f, e := fleet(t, func(c *sim.Config) { c.BMCs = 1 }), started(t, quick())
-		b, n, d := f.BMC(0), at(f.Addr(0)), e.Driver()
-		old := handles(t, e, f)
-		require.Zero(t, sweep(t, old).failed.Load())
-		require.Error(t, d.Password.TryLogin(t.Context(), n, "wrong"))
-		require.NoError(t, b.SetPasswordFault(sim.PasswordDelays))
+		f, d := fleet(t, nil), started(t, quick()).Driver()
+		b, n := f.BMC(0), at(f.Addr(0))
+		require.NoError(t, b.SetFault(sim.Suite17Empty))
 		require.NoError(t, d.Password.SetPassword(t.Context(), n, newPassword, bmctest.Permit{}))
-		require.Zero(t, sweep(t, old).failed.Load())
-		assert.EqualValues(t, 1, e.Stats().Handshakes, "the readings have kept their session")
+		time.Sleep(5 * time.Minute)
+		require.NoError(t, tryLogin(t, d, n, newPassword))
+		assert.Equal(t, 1, b.Account().Refused, "only the first login has tried suite 17")
+	})
+}
 
-		// The new password is stored too early, and is refused until the readings rest.
-		old[0].Close()
-		stored := at(f.Addr(0), "ipmi_password", newPassword)
-		h, err := d.Poller.Prepare(stored)
-		require.NoError(t, err)
+func TestTheReadingsObeyACountThatIsNewerThanTheirLogin(t *testing.T) { // S28
+	onFakeClock(t, func(t *testing.T) {
+		f, d := fleet(t, nil), started(t, quick()).Driver()
+		n := at(f.Addr(0))
+		require.NoError(t, tryLogin(t, d, n, "password"))
+		time.Sleep(time.Second)
 		for range 2 {
-			_, err = d.Power.PowerState(bmc.Insist(t.Context()), stored)
-			require.True(t, bmc.Denied(err), "%v", err)
+			require.Equal(t, refused, failureOf(t, tryLogin(t, d, n, "wrong")))
+			n.Refused = n.Refused.Add(time.Now(), true)
 		}
-		time.Sleep(4 * time.Minute)
-		require.EqualValues(t, 1, sweep(t, []bmc.Handle{h}).failed.Load())
-
-		require.NoError(t, d.Password.TryLogin(t.Context(), stored, newPassword))
+		h, err := d.Poller.Prepare(n)
+		require.NoError(t, err)
+		assert.EqualValues(t, 1, sweep(t, []bmc.Handle{h}).failed.Load())
+		time.Sleep(node.RefusalWindow + time.Minute)
 		assert.Zero(t, sweep(t, []bmc.Handle{h}).failed.Load())
 	})
 }
@@ -178,7 +195,7 @@ func TestRefusalsOfTheOldPasswordDoNotHoldTheNewOneBack(t *testing.T) {
 			_, err := d.Power.PowerState(bmc.Insist(t.Context()), at(f.Addr(0)))
 			require.True(t, bmc.Denied(err), "%v", err)
 		}
-		require.NoError(t, d.Password.TryLogin(t.Context(), at(f.Addr(0)), newPassword))
+		require.NoError(t, tryLogin(t, d, at(f.Addr(0)), newPassword))
 		time.Sleep(time.Second)
 		h, err := d.Poller.Prepare(at(f.Addr(0), "ipmi_password", newPassword))
 		require.NoError(t, err)
@@ -189,7 +206,7 @@ func TestRefusalsOfTheOldPasswordDoNotHoldTheNewOneBack(t *testing.T) {
 func TestOpenIPMIChangesItsPassword(t *testing.T) {
 	o, d := startOpenIPMI(t, ""), started(t, patient()).Driver()
 	n := at(o.addr, "ipmi_password", "secret")
-	require.True(t, testwait.Poll(testwait.Timeout, func() bool { return d.Password.TryLogin(t.Context(), n, "secret") == nil }))
+	require.True(t, testwait.Poll(testwait.Timeout, func() bool { return tryLogin(t, d, n, "secret") == nil }))
 	logsIn := func(user, password string) bool {
 		args := fmt.Sprintf("-I lanplus -C 3 -N 5 -L USER -H %s -p %d", o.addr.Addr(), o.addr.Port())
 		return exec.Command("ipmitool", append(strings.Fields(args), "-U", user, "-P", password, "mc", "info")...).Run() == nil
@@ -204,8 +221,8 @@ func TestOpenIPMIChangesItsPassword(t *testing.T) {
 		require.NoError(t, d.Password.SetPassword(t.Context(), n, password, bmctest.Permit{}))
 		assert.True(t, logsIn("admin", password))
 		assert.False(t, logsIn("admin", old))
-		require.NoError(t, d.Password.TryLogin(t.Context(), n, password))
-		assert.Equal(t, bmc.LoginRefused, failureOf(t, d.Password.TryLogin(t.Context(), n, old)))
+		require.NoError(t, tryLogin(t, d, n, password))
+		assert.Equal(t, refused, failureOf(t, tryLogin(t, d, n, old)))
 
 		n, old = at(o.addr, "ipmi_password", password), password
 		_, err := d.Power.PowerState(t.Context(), n)
@@ -213,10 +230,10 @@ func TestOpenIPMIChangesItsPassword(t *testing.T) {
 	}
 
 	operator := at(o.addr, "ipmi_username", "other", "ipmi_password", "theirs", "ipmi_priv_level", "OPERATOR")
-	assert.Equal(t, bmc.ChangeRefused, failureOf(t, d.Password.SetPassword(t.Context(), operator, newPassword, bmctest.Permit{})))
+	assert.Equal(t, declined, failureOf(t, d.Password.SetPassword(t.Context(), operator, newPassword, bmctest.Permit{})))
 	assert.True(t, logsIn("other", "theirs"))
 	for range 80 { // more than it has slots
-		require.NoError(t, d.Password.TryLogin(t.Context(), n, old))
+		require.NoError(t, tryLogin(t, d, n, old))
 	}
 }
 
@@ -226,7 +243,7 @@ func TestThreeWrongPasswordsLockTheSimulatedAccount(t *testing.T) {
 		f, d := fleet(t, nil), started(t, quick()).Driver()
 		require.NoError(t, f.BMC(0).SetFault(sim.Lockout))
 		for _, password := range []string{"wrong", "wrong", "wrong", "password"} {
-			assert.Equal(t, bmc.LoginRefused, failureOf(t, d.Password.TryLogin(t.Context(), at(f.Addr(0)), password)))
+			assert.Equal(t, refused, failureOf(t, tryLogin(t, d, at(f.Addr(0)), password)))
 		}
 		assert.Equal(t, 4, f.BMC(0).Account().MostRefused)
 	})

@@ -204,8 +204,8 @@ func TestPersonalities(t *testing.T) {
 		sim.MuteLogin: func(t *testing.T, e *Client, f *sim.Fleet) {
 			n := at(f.Addr(0), "ipmi_username", "nobody")
 			_, err := e.Driver().Power.PowerState(t.Context(), n)
-			if b := new(bmc.Error); !asBMC(err, &b) || !b.Auth || !strings.Contains(err.Error(), "ipmi_username") {
-				t.Errorf("%v: wanted a refused login that names ipmi_username", err)
+			if b := new(bmc.Error); !asBMC(err, &b) || b.Auth || b.Refused != nil || !strings.Contains(err.Error(), "ipmi_username") {
+				t.Errorf("%v: wanted silence that names ipmi_username", err)
 			}
 			h := prepare(t, e, n)
 			for range 10 {

@@ -48,8 +48,6 @@ type machine struct {
 	permit bmc.Permit // nil = nothing can be changed
 	system object     // as read last
 
-	newPassword string // that the call sets
-
 	options []object // see bootOptions
 
 	waited  time.Duration // by the node's step, before this call has read anything
@@ -69,6 +67,16 @@ func query[T any](ctx context.Context, d driver, n *node.Node, command string, r
 
 // call reads the node's system, runs do and formats its error.
 func (d driver) call(ctx context.Context, n *node.Node, command string, p bmc.Permit, do func(*machine) error) error {
+	return d.callUnread(ctx, n, command, p, func(m *machine) error {
+		if err := m.refresh(); err != nil {
+			return bareError{err}
+		}
+		return do(m)
+	})
+}
+
+// callUnread is call for work that must go on if the system cannot be read.
+func (d driver) callUnread(ctx context.Context, n *node.Node, command string, p bmc.Permit, do func(*machine) error) error {
 	t, err := d.target(n)
 	if err != nil {
 		return err
@@ -100,9 +108,6 @@ func (d driver) call(ctx context.Context, n *node.Node, command string, p bmc.Pe
 		m.by = m.by.InBackground()
 		m.client.Begin(m.by)
 		defer m.client.End(m.by)
-	}
-	if err := m.refresh(); err != nil {
-		return fail(n.UUID, t.Endpoint, command, bareError{err})
 	}
 	return fail(n.UUID, t.Endpoint, command, do(m))
 }

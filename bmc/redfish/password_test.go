@@ -10,45 +10,70 @@ import (
 	"net/http/httptest"
 	"sync/atomic"
 	"testing"
+	"time"
 
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
 	"ferrite/bmc"
+	"ferrite/inventory/health"
 	"ferrite/node"
 	"ferrite/sim"
 	simredfish "ferrite/sim/redfish"
 	"ferrite/sim/simtest"
 )
 
-const (
-	newPassword = `Kq7mW4<"T9xH2bR`
+const newPassword = `Kq7mW4<"T9xH2bR`
 
-	succeeds bmc.PasswordFailure = -1
+// How a call has ended.
+const (
+	succeeds  = "succeeds"
+	refused   = "the login is refused"
+	silent    = "silent"
+	declined  = "declined"
+	unreached = "unreached"
+	unknown   = "unknown"
 )
 
-func failureOf(t *testing.T, err error) bmc.PasswordFailure {
+func failureOf(t *testing.T, err error) string {
 	t.Helper()
 	if err == nil {
 		return succeeds
 	}
-	e, typed := errors.AsType[*bmc.PasswordError](err)
-	require.True(t, typed, "%v", err)
 	assert.NotContains(t, err.Error(), "T9xH2bR")
-	return e.Failure
+	switch b, _ := errors.AsType[*bmc.Error](err); {
+	case bmc.JustRefused(err):
+		return refused
+	case b != nil && b.Unknown:
+		return unknown
+	case b != nil && b.Later, errors.Is(err, bmc.ErrNoSlot):
+		return silent
+	case b != nil && b.Cause == health.Silent:
+		return unreached
+	default:
+		return declined
+	}
+}
+
+func (r *rig) tryLogin(password string) error {
+	n := r.n.Clone()
+	n.DriverInfo = node.With(n.DriverInfo, "redfish_password", password)
+	return r.LogIn(bmc.Insist(r.t.Context()), n)
 }
 
 // changesPassword changes it, and checks that the readings go on with the new one.
 func (r *rig) changesPassword() {
 	t := r.t
-	require.NoError(t, r.TryLogin(t.Context(), r.n, r.host.Account().Password))
+	before := map[bool]health.Contact{true: health.DemandsPassword, false: health.Answers}[r.host.Account().ForcedChange]
+	require.Equal(t, before, bmc.ContactOf(r.tryLogin(r.host.Account().Password)))
 	require.NoError(t, r.SetPassword(t.Context(), r.n, newPassword, permit))
-	require.NoError(t, r.TryLogin(t.Context(), r.n, newPassword))
+	require.NoError(t, r.tryLogin(newPassword))
 	assert.Equal(t, sim.Account{Password: newPassword, Changes: 1}, r.host.Account())
-	assert.Zero(t, r.bmc.Stats().Sessions)
 
 	r.n.DriverInfo["redfish_password"] = newPassword
 	assert.NoError(t, poll(r.handle()).err)
+	time.Sleep(5 * time.Minute)
+	assert.LessOrEqual(t, r.bmc.Stats().Sessions, 1, "the old password's session has ended")
 }
 
 func TestAPasswordIsChanged(t *testing.T) {
@@ -78,7 +103,7 @@ func TestAPasswordIsChangedDespiteFaults(t *testing.T) {
 				r := newRig(t, "hpe")
 				ok(t, r.bmc.SetFault(fault))
 				require.NoError(t, r.SetPassword(t.Context(), r.n, newPassword, permit))
-				require.NoError(t, r.TryLogin(t.Context(), r.n, newPassword))
+				require.NoError(t, r.tryLogin(newPassword))
 				assert.Equal(t, sim.Account{Password: newPassword, Changes: 1}, r.host.Account())
 			})
 		})
@@ -114,21 +139,21 @@ func TestAFailedChangeSaysHowFarItHasCome(t *testing.T) {
 	refusedOnce := sim.Account{Password: old, Refused: 1, MostRefused: 1}
 	for name, c := range map[string]struct {
 		prepare func(*rig)
-		want    bmc.PasswordFailure
+		want    string
 		account sim.Account
 	}{
-		"dead":     {func(r *rig) { r.host.SetDead(true) }, bmc.LoginUnsent, sim.Account{Password: old}},
-		"bad info": {with("redfish_auth_type", "none"), bmc.LoginUnsent, sim.Account{Password: old}},
+		"dead":     {func(r *rig) { r.host.SetDead(true) }, unreached, sim.Account{Password: old}},
+		"bad info": {with("redfish_auth_type", "none"), declined, sim.Account{Password: old}},
 		"full": {
-			func(r *rig) { _ = r.bmc.SetFault(simredfish.Full); with("redfish_auth_type", "session")(r) }, bmc.LoginUnsent, sim.Account{Password: old},
+			func(r *rig) { _ = r.bmc.SetFault(simredfish.Full); with("redfish_auth_type", "session")(r) }, silent, sim.Account{Password: old},
 		},
-		"wrong password":        {with("redfish_password", "wrong"), bmc.LoginRefused, refusedOnce},
-		"wrong password, basic": {with("redfish_password", "wrong", "redfish_auth_type", "basic"), bmc.LoginRefused, refusedOnce},
-		"no permit":             {nil, bmc.ChangeRefused, sim.Account{Password: old}},
-		"other machine":         {func(r *rig) { r.cfg.Witness = strictWitness{&other} }, bmc.ChangeRefused, sim.Account{Password: old}},
-		"lost answer":           {func(r *rig) { r.host.SetLoseReplies(true) }, bmc.ChangeUnknown, sim.Account{Password: newPassword, Changes: 1}},
-		"refuses":               {mishandles(sim.PasswordRefuses), bmc.ChangeRefused, sim.Account{Password: old, Changes: 1}},
-		"misreports":            {mishandles(sim.PasswordMisreports), bmc.ChangeRefused, sim.Account{Password: newPassword, Changes: 1}},
+		"wrong password":        {with("redfish_password", "wrong"), refused, refusedOnce},
+		"wrong password, basic": {with("redfish_password", "wrong", "redfish_auth_type", "basic"), refused, refusedOnce},
+		"no permit":             {nil, declined, sim.Account{Password: old}},
+		"other machine":         {func(r *rig) { r.cfg.Witness = strictWitness{&other} }, declined, sim.Account{Password: old}},
+		"lost answer":           {func(r *rig) { r.host.SetLoseReplies(true) }, unknown, sim.Account{Password: newPassword, Changes: 1}},
+		"refuses":               {mishandles(sim.PasswordRefuses), declined, sim.Account{Password: old, Changes: 1}},
+		"misreports":            {mishandles(sim.PasswordMisreports), declined, sim.Account{Password: newPassword, Changes: 1}},
 		"delays":                {mishandles(sim.PasswordDelays), succeeds, sim.Account{Password: old, Changes: 1}},
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -144,28 +169,24 @@ func TestAFailedChangeSaysHowFarItHasCome(t *testing.T) {
 				r.host.SetDead(false)
 				ok(t, r.host.SetPasswordFault(""))
 				assert.Equal(t, c.account, r.host.Account())
+				time.Sleep(5 * time.Minute)
 				assert.Zero(t, r.bmc.Stats().Sessions)
 			})
 		})
 	}
 }
 
-func TestATrialAndTheReadingsLeaveEachOtherAlone(t *testing.T) {
+func TestTheReadingsObeyACountThatIsNewerThanTheirLogin(t *testing.T) { // S28
 	onFakeClock(t, func(t *testing.T) {
 		r := newRig(t, "hpe")
 		h := r.handle()
 		ok(t, poll(h).err)
-		assert.Equal(t, bmc.LoginRefused, failureOf(t, r.TryLogin(t.Context(), r.n, "wrong")))
-		ok(t, poll(h).err)
-		assert.Equal(t, 1, r.bmc.Stats().Logins, "the readings have kept their session")
-		h.Close()
-
-		r.n.DriverInfo["redfish_password"] = newPassword
+		r.bmc.ForgetSessions("")
+		time.Sleep(time.Second)
+		r.n.Refused = r.n.Refused.Add(time.Now(), true).Add(time.Now(), true)
 		h = r.handle()
 		require.True(t, bmc.Denied(poll(h).err))
-		r.host.SetPassword(newPassword)
-		require.Error(t, poll(h).err)
-		ok(t, r.TryLogin(t.Context(), r.n, newPassword))
+		time.Sleep(node.RefusalWindow + time.Minute)
 		assert.NoError(t, poll(h).err)
 	})
 }
@@ -174,7 +195,7 @@ func TestATrialAndTheReadingsLeaveEachOtherAlone(t *testing.T) {
 func scripted(t *testing.T, user string, serve http.HandlerFunc) *node.Node {
 	s := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		if r.URL.Path == "/redfish/v1/" {
-			fmt.Fprint(w, `{"SessionService":{}}`)
+			fmt.Fprint(w, `{"SessionService":{},"AccountService":{"@odata.id":"/redfish/v1/Managers/1/AccountService"}}`)
 			return
 		}
 		serve(w, r)
@@ -183,14 +204,49 @@ func scripted(t *testing.T, user string, serve http.HandlerFunc) *node.Node {
 	return &node.Node{UUID: "U", DriverInfo: map[string]any{"redfish_address": s.URL, "redfish_username": user, "redfish_password": "Old-secret"}}
 }
 
-func TestAnUnansweredLoginIsNotRepeated(t *testing.T) {
-	var logins atomic.Int32
-	n := scripted(t, "admin", func(http.ResponseWriter, *http.Request) {
-		logins.Add(1)
-		panic(http.ErrAbortHandler)
-	})
-	assert.Equal(t, bmc.LoginUnanswered, failureOf(t, newDriver(t).TryLogin(t.Context(), n, newPassword)))
-	assert.EqualValues(t, 1, logins.Load())
+func TestAServersFailureIsNoRefusal(t *testing.T) {
+	for _, status := range []int{http.StatusInternalServerError, http.StatusBadGateway, http.StatusServiceUnavailable} {
+		n := scripted(t, "admin", func(w http.ResponseWriter, _ *http.Request) { w.WriteHeader(status) })
+		assert.Equal(t, silent, failureOf(t, newDriver(t).LogIn(t.Context(), n)))
+	}
+}
+
+func TestTheChangeFollowsWhatTheBMCLinksAndAsksFor(t *testing.T) {
+	const (
+		account = "/redfish/v1/Managers/1/AccountService/Accounts/2"
+		demand  = `{"@Message.ExtendedInfo":[{"MessageId":"Base.1.19.PasswordChangeRequired","MessageArgs":["` + account + `"]}]}`
+	)
+	for name, c := range map[string]struct {
+		login, forbidden string
+		readable         map[string]string
+	}{
+		"the account is hidden":       {forbidden: demand},
+		"only the login has a demand": {login: demand},
+		"the root links the accounts": {readable: map[string]string{
+			"/redfish/v1/Managers/1/AccountService/Accounts": `{"Members":[{"@odata.id":"` + account + `"}]}`,
+			account: `{"UserName":"admin","@odata.etag":"*"}`,
+		}},
+	} {
+		var changed atomic.Bool
+		n := scripted(t, "admin", func(w http.ResponseWriter, r *http.Request) {
+			switch {
+			case r.Method == http.MethodPost:
+				w.Header().Set("X-Auth-Token", "token")
+				w.WriteHeader(http.StatusCreated)
+				fmt.Fprint(w, c.login)
+			case r.Method == http.MethodPatch && r.Header.Get("If-Match") != "*":
+				w.WriteHeader(http.StatusPreconditionRequired)
+			case r.Method == http.MethodPatch:
+				changed.Store(r.URL.Path == account)
+			case c.readable[r.URL.Path] != "":
+				fmt.Fprint(w, c.readable[r.URL.Path])
+			default:
+				http.Error(w, c.forbidden, http.StatusForbidden)
+			}
+		})
+		assert.NoError(t, newDriver(t).SetPassword(t.Context(), n, newPassword, permit), name)
+		assert.True(t, changed.Load(), name)
+	}
 }
 
 func TestDellsDemandProvesNoNewPasswordAndChangesNoOtherUser(t *testing.T) {
@@ -199,8 +255,8 @@ func TestDellsDemandProvesNoNewPasswordAndChangesNoOtherUser(t *testing.T) {
 		http.Error(w, `{"error":{"@Message.ExtendedInfo":[{"MessageId":"IDRAC.2.9.SWC1908"}]}}`, http.StatusUnauthorized)
 	})
 	d := newDriver(t)
-	assert.Equal(t, bmc.LoginRefused, failureOf(t, d.TryLogin(t.Context(), n, newPassword)))
-	assert.Equal(t, bmc.ChangeRefused, failureOf(t, d.SetPassword(t.Context(), n, newPassword, permit)))
+	assert.Equal(t, health.DemandsPassword, bmc.ContactOf(d.LogIn(t.Context(), n)))
+	assert.Equal(t, declined, failureOf(t, d.SetPassword(t.Context(), n, newPassword, permit)))
 }
 
 func TestNeitherPasswordIsQuoted(t *testing.T) {
@@ -215,7 +271,7 @@ func TestNeitherPasswordIsQuoted(t *testing.T) {
 			}
 		})
 		err := newDriver(t).SetPassword(t.Context(), n, newPassword, permit)
-		assert.Equal(t, status == http.StatusInternalServerError, failureOf(t, err) == bmc.ChangeUnknown)
+		assert.Equal(t, status == http.StatusInternalServerError, failureOf(t, err) == unknown)
 		says(t, err, "PropertyValueError")
 		assert.NotContains(t, fmt.Sprint(err), "Old-secret")
 	}

@@ -118,7 +118,7 @@ func (m *machine) readNode(n *node.Node, bmc string, examinable bool, now time.T
 		m.turn = now
 	}
 	m.bmc, m.examinable, m.leftAlone, m.inventory = bmc, examinable, leftAlone, editionOf(n)
-	m.givenUp, m.refused = n.Maintenance && n.Fault == node.FaultPower, n.Refused != nil
+	m.givenUp, m.refused = n.Maintenance && n.Fault == node.FaultPower, n.Refused.OfStored()
 	m.readConsole(n, now)
 }
 

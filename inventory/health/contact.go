@@ -20,6 +20,7 @@ const (
 	NoHandshake
 	NoSession
 	BadAnswer
+	DemandsPassword
 )
 
 // Failure has the words for one cause of failed readings.
@@ -37,6 +38,8 @@ var Failures = map[Contact]Failure{
 	NoHandshake:  {"tls", "fails the TLS handshake", `run "ferrite bmc check" for the details`},
 	NoSession:    {"sessions", "has no free session", "close the sessions of other tools, or restart the BMC"},
 	BadAnswer:    {"answer", "gives an unusable answer", `run "ferrite bmc check" for the details`},
+
+	DemandsPassword: {"password", "demands a new password", `set one with "ferrite node bmc-password" and a new key`},
 
 	ExpiredCertificate: {"expired", "has an expired certificate", "renew it, or correct the conductor's clock"},
 	UntrustedCertificate: {

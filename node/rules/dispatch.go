@@ -60,6 +60,8 @@ func (s *step) dispatch() (node.Decision, error) {
 		return s.onParentDeleted(m)
 	case node.Passthru:
 		return s.onPassthru(m)
+	case node.ProvePassword:
+		return s.onProvePassword(m)
 	case node.RecordHardware:
 		return s.onRecordHardware(m)
 	case node.RecoverySample:

@@ -85,7 +85,7 @@ func TestAnotherLoginEndsARefusal(t *testing.T) {
 		if err != nil {
 			t.Fatalf("%s: %v", key, err)
 		}
-		if ended := d.Node.Refused == nil; ended != ends {
+		if ended := !d.Node.Refused.Spent(time.Now()); ended != ends {
 			t.Errorf("another %s: the refusal has ended: %v, wanted %v", key, ended, ends)
 		}
 	}

@@ -16,7 +16,7 @@ func noteCause(n *node.Node, old *node.Node, m node.Msg) {
 	case n.LastError == "":
 		n.ErrorCause, n.GuardWarning = "", ""
 	case old != nil && old.LastError == n.LastError:
-	case reportsRefusal(n, m), old != nil && n.Refused != nil && n.Refused != old.Refused:
+	case reportsRefusal(n, m), old != nil && n.Refused.OfStored() && n.Refused != old.Refused:
 		n.ErrorCause = node.CauseLogin
 	case old != nil && old.LastError != "" && strings.HasPrefix(n.LastError, old.LastError): // a note was added
 	default:
@@ -29,7 +29,7 @@ func reportsRefusal(n *node.Node, m node.Msg) bool {
 	case node.Done:
 		return m.LoginRefused
 	case node.SyncSample:
-		return m.Failed && n.Refused != nil
+		return m.Failed && n.Refused.OfStored()
 	case node.LoginRefused:
 		return true
 	default:

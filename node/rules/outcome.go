@@ -38,7 +38,7 @@ func (s *step) onDone(m node.Done) (node.Decision, error) {
 	s.recordStray(m.Stray)
 	belief.Resolved(s.n, m.Address)
 	s.proved(i, m)
-	s.letIn(m)
+	s.countLogin(m)
 	s.readByOperation(i, m)
 	if m.OtherWay && s.mayResetInstead(i) {
 		return s.resetInstead(i, m.Err)

@@ -15,7 +15,12 @@ import (
 
 // Package rotation decides how a BMC's password is changed. This file carries its verdicts out (S26).
 
-// onSetBMCPassword opens the change. The intent has the password as the argument of a step, because the store seals those (L3).
+// How long a silent BMC is asked again: while nothing is at stake, and after a request has sent the change.
+const (
+	passwordPatience     = time.Minute
+	sentPasswordPatience = 10 * time.Minute
+)
+
 func (s *step) onSetBMCPassword(m node.SetBMCPassword) (node.Decision, error) {
 	n := s.n
 	if n.ChangesPassword() && wantedPassword(n.Intent) == m { // a repeated command joins it
@@ -24,19 +29,39 @@ func (s *step) onSetBMCPassword(m node.SetBMCPassword) (node.Decision, error) {
 	if err := s.mayChangePassword(m.MsgName()); err != nil {
 		return node.Decision{}, err
 	}
-	state := rotation.State{Refused: n.Refused}
-	state.Again = n.DriverInternalInfo[node.PasswordChangeKey] != nil
-	if state.Begin(s.env.Now, s.storedPassword(n) == m.Password) == rotation.Spent {
-		return node.Decision{}, node.Refuse(m.MsgName(), n, node.Conflict, "The BMC has refused or left unanswered two logins. %s", tryLater(&state))
+
+	n.Refused = n.AccountRefusals(s.env.Now)
+	if !s.openPassword(m, node.PasswordChange{}) {
+		return node.Decision{}, node.Refuse(m.MsgName(), n, node.Conflict, "The BMC has refused two logins. %s", tryLater(n.Refused))
+	}
+	return s.commit()
+}
+
+// onProvePassword tries the password that a failed change has kept.
+func (s *step) onProvePassword(m node.ProvePassword) (node.Decision, error) {
+	n := s.n
+	due := n.TriesKeptPassword() && s.locked(m.MsgName()) == nil
+	if !due || !s.openPassword(n.KeptPassword(), node.PasswordChange{Sent: true}) {
+		return node.Decision{}, nil
+	}
+	return s.commit()
+}
+
+// openPassword opens the operation, unless the count is spent. The intent has the password as the argument of a step, because the
+// store seals those (L3).
+func (s *step) openPassword(m node.SetBMCPassword, from node.PasswordChange) bool {
+	args := map[string]any{"password": m.Password, "key": m.Key}
+	i := node.Intent{Verb: node.VerbPassword, Change: &from, Steps: []node.StepSpec{{Interface: "management", Step: node.VerbPassword, Args: args}}}
+	state := s.rotationOf(&i)
+	if state.Begin(s.env.Now) == rotation.Spent {
+		return false
 	}
 
-	n.LastError = ""
-	n.DriverInternalInfo = node.With(n.DriverInternalInfo, node.PasswordChangeKey, node.PasswordChanging)
-	args := map[string]any{"password": m.Password, "key": m.Key}
-	i := node.Intent{Verb: node.VerbPassword, Steps: []node.StepSpec{{Interface: "management", Step: node.VerbPassword, Args: args}}}
+	s.n.LastError = ""
+	s.n.DriverInternalInfo = node.With(s.n.DriverInternalInfo, node.PasswordChangeKey, node.PasswordChanging)
 	s.planStep(&i)
 	s.open(i, s.enterRotation(&i, state))
-	return s.commit()
+	return true
 }
 
 func (s *step) mayChangePassword(op string) error {
@@ -67,21 +92,20 @@ func wantedPassword(i *node.Intent) node.SetBMCPassword {
 	return node.SetBMCPassword{Password: node.Text(args["password"]), Key: node.Text(args["key"])}
 }
 
-// passwordField returns the key of driver_info that has a node's password.
-func (s *step) passwordField(n *node.Node) string {
-	return s.env.Facts.Drivers.Of(n, "power").Reach.Key("password")
-}
-
-// storedPassword also takes a number, as which a client may have written it.
-func (s *step) storedPassword(n *node.Node) string {
-	if value := n.DriverInfo[s.passwordField(n)]; value != nil {
-		return fmt.Sprint(value)
+// passwordToProve is the one that an earlier change has left unproven, until this operation sends its own.
+func (s *step) passwordToProve(i *node.Intent) node.SetBMCPassword {
+	if i.Change.Sent {
+		return wantedPassword(i)
 	}
-	return ""
+	return cmp.Or(s.n.KeptPassword(), wantedPassword(i))
 }
 
 func (s *step) rotationOf(i *node.Intent) rotation.State {
-	return rotation.State{PasswordChange: *i.Change, Phase: i.Phase, Refused: s.n.Refused}
+	stored := s.storedPassword(s.n)
+	return rotation.State{
+		PasswordChange: *i.Change, Phase: i.Phase, Refused: s.n.Refused,
+		StoresNew: wantedPassword(i).Password == stored, HasOther: s.passwordToProve(i).Password != stored,
+	}
 }
 
 // enterRotation records a state, and returns the effect of its action.
@@ -89,7 +113,7 @@ func (s *step) enterRotation(i *node.Intent, state rotation.State) node.Effect {
 	i.Change, s.n.Refused = &state.PasswordChange, state.Refused
 
 	e := node.Effect{Kind: node.TryPassword, Phase: state.Phase, Class: node.Repeat}
-	password := wantedPassword(i).Password
+	password := s.passwordToProve(i).Password
 	switch {
 	case state.Action == rotation.Pause:
 		// These 15 s outlast an iLO's delay after a refused login, and the permits of a former owner (S11).
@@ -97,7 +121,10 @@ func (s *step) enterRotation(i *node.Intent, state rotation.State) node.Effect {
 		return e
 	case state.Action == rotation.Change:
 		e.Kind = node.SendPassword
-	case state.Phase != rotation.Prove:
+		s.keepPassword(wantedPassword(i))
+	case state.Phase == rotation.Prove:
+		e.Twins = s.twinsAtSameHost()
+	default:
 		password = s.storedPassword(s.n)
 	}
 	e.Step.Args = map[string]any{"password": password}
@@ -107,41 +134,100 @@ func (s *step) enterRotation(i *node.Intent, state rotation.State) node.Effect {
 // resumePassword is the effect after a takeover.
 func (s *step) resumePassword(i *node.Intent) node.Effect {
 	state := s.rotationOf(i)
-	state.Resume()
+	state.Resume(s.env.Now)
 	return s.enterRotation(i, state)
 }
 
 func (s *step) passwordDone(m node.Done) (node.Decision, error) {
 	n, i := s.n, s.n.Intent
 	state := s.rotationOf(i)
-	verdict := state.After(s.env.Now, answerOf(m), m.Err)
+	verdict := state.After(s.passwordOutcome(m))
+	if why := s.foreignMachine(); why != "" && state.Sent && !i.Change.Sent {
+		n.Refused = state.Refused
+		return s.passwordFailed(node.PasswordFailed, "No password was changed. "+why)
+	}
+	if verdict == rotation.Proven || verdict == rotation.Expired {
+		verdict = s.settlePassword(&state, verdict, m.Twins)
+	}
 	if verdict == rotation.GoOn {
 		s.next(s.enterRotation(i, state))
 		return s.commit()
 	}
 
-	n.Intent, n.Refused = nil, state.Refused
-	if verdict == rotation.Proven {
-		s.storePassword(wantedPassword(i))
+	n.Refused = state.Refused
+	switch {
+	case verdict == rotation.Proven:
+		n.Intent = nil
+		n.DriverInternalInfo = node.Without(n.DriverInternalInfo, node.PasswordChangeKey)
 		return s.commit()
+	case verdict == rotation.Declined:
+		s.dropKeptPassword()
+	case verdict == rotation.Unreachable && !i.Asked(): // the power sync finds out when the BMC is back
+		n.Refused = n.Refused.Lifted()
 	}
 	outcome, text := passwordFailure(&state, verdict)
 	if cause := cmp.Or(m.ReadErr, m.Err, state.No); cause != "" {
 		text += node.DetailsMark + cause
 	}
-	n.DriverInternalInfo = node.With(n.DriverInternalInfo, node.PasswordChangeKey, outcome)
+	return s.passwordFailed(outcome, text)
+}
+
+// foreignMachine says why the BMC's password may be another node's; "" = it is not.
+func (s *step) foreignMachine() string {
+	n, f := s.n, &s.env.Facts
+	if other := n.OtherMachine(); other != nil {
+		return other.Note
+	}
+	own := f.Drivers.Distinctive(n, n.Machine.Copy().Identity, f.Holders)
+	for _, holder := range f.Holders {
+		if theirs := holder.Machine.Copy(); n.Trusts(holder) && theirs.Shares(own) && !theirs.Conflicts(n.Machine.Copy().Identity) {
+			return fmt.Sprintf("The machine at this address is also on record for %s. Correct the address of one of them, or delete it", n.Mention(holder))
+		}
+	}
+	return ""
+}
+
+// settlePassword stores the password that the BMC has turned out to have. If that is an earlier change's, the wanted one is sent next.
+func (s *step) settlePassword(state *rotation.State, verdict rotation.Verdict, twins []string) rotation.Verdict {
+	i := s.n.Intent
+	found := wantedPassword(i)
+	if state.Phase == rotation.Prove {
+		found = s.passwordToProve(i)
+	}
+	s.storePassword(found, twins)
+	if found.Password == wantedPassword(i).Password {
+		return verdict
+	}
+
+	*state = s.rotationOf(i)
+	return state.Begin(s.env.Now)
+}
+
+func (s *step) passwordFailed(outcome, text string) (node.Decision, error) {
+	s.n.Intent = nil
+	s.n.DriverInternalInfo = node.With(s.n.DriverInternalInfo, node.PasswordChangeKey, outcome)
 	s.fail("conductor", "%s", text)
 	return s.commit()
+}
+
+func (s *step) passwordOutcome(m node.Done) rotation.Outcome {
+	i, patience := s.n.Intent, passwordPatience
+	if i.Change.Sent && i.Asked() {
+		patience = sentPasswordPatience
+	}
+	return rotation.Outcome{Answer: answerOf(m), Why: m.Err, Now: s.env.Now, Late: s.env.Now.Sub(i.Since) >= patience}
 }
 
 func answerOf(m node.Done) rotation.Answer {
 	switch {
 	case m.LoginRefused:
 		return rotation.Refused
-	case m.ReadErr != "" && m.Unknown:
-		return rotation.Unanswered
+	case m.Demanded:
+		return rotation.Demanded
+	case m.ReadErr != "" && m.Lasting:
+		return rotation.Failed
 	case m.ReadErr != "":
-		return rotation.Unsent
+		return rotation.Silent
 	case m.Unknown:
 		return rotation.Unknown
 	case m.Err != "":
@@ -154,67 +240,32 @@ func answerOf(m node.Done) rotation.Answer {
 // passwordFailure returns the value of PasswordChangeKey and the error, without a full stop.
 func passwordFailure(state *rotation.State, verdict rotation.Verdict) (outcome, text string) {
 	switch {
+	case verdict == rotation.Expired:
+		return node.PasswordFailed, "The BMC has this password, and demands another. Repeat the command with a new key"
 	case verdict == rotation.Declined:
 		return node.PasswordFailed, "The BMC has not taken the new password; the old one still works"
 	case verdict == rotation.Ignored:
 		return node.PasswordFailed, "The BMC has not applied the new password within five minutes; the old one still works. Repeat the command"
+	case verdict == rotation.Neither:
+		return node.PasswordUnproven, "The BMC has refused both the new and the old password after the change. " + tryLater(state.Refused)
+	case verdict == rotation.Wrong:
+		return node.PasswordFailed, `The BMC has refused the stored password, which is the wanted one. Store the right one with "ferrite node set"`
 	case verdict == rotation.Spent && state.Sent:
-		return node.PasswordUnproven, "The BMC has accepted neither the new nor the old password after the change. " + tryLater(state)
+		return node.PasswordFailed, "The BMC may have either password, and two logins count as refused. " + tryLater(state.Refused)
 	case verdict == rotation.Spent:
-		return node.PasswordFailed, "The BMC has refused or left unanswered two logins, and no change was sent. " + tryLater(state)
+		return node.PasswordFailed, "The BMC has refused two logins, and no change was sent. " + tryLater(state.Refused)
 	case state.Sent:
-		return node.PasswordUnproven, "The BMC takes no login since the change, so it may have either password. Repeat the command when it answers"
+		return node.PasswordFailed, "The BMC has not answered a login since the change, so it may have either password. Repeat the command when it answers"
 	default:
 		return node.PasswordFailed, "The BMC could not be asked, and no change was sent. Repeat the command when it answers"
 	}
 }
 
 // tryLater rounds up to a minute, so that the nodes of one command share their error.
-func tryLater(state *rotation.State) string {
-	at := state.NextTry().Truncate(time.Minute).Add(time.Minute)
+func tryLater(count *node.Refusal) string {
+	at := count.NextTry().Truncate(time.Minute).Add(time.Minute)
 	return "Another refusal could lock the account, so repeat the command after " + at.UTC().Format(time.RFC3339) +
-		`. If the BMC has another password than the stored one, store it with "ferrite node set"`
-}
-
-// storePassword follows the proof. A repeated command leaves the time of the first.
-func (s *step) storePassword(m node.SetBMCPassword) {
-	n := s.n
-	n.DriverInternalInfo = node.Without(n.DriverInternalInfo, node.PasswordChangeKey)
-	if s.storedPassword(n) == m.Password && n.PasswordKey() == m.Key {
-		return
-	}
-
-	for _, field := range s.fieldsOfAccount() {
-		n.DriverInfo = node.With(n.DriverInfo, field, m.Password)
-	}
-	n.DriverInternalInfo = node.With(n.DriverInternalInfo, node.PasswordKeyKey, m.Key)
-	n.DriverInternalInfo[node.PasswordSetAtKey] = s.env.Now.UTC().Format(time.RFC3339)
-	s.forgetRefusals()
-	s.remark(fmt.Sprintf("The BMC has accepted its password from key %s. The node's name was %q.", m.Key, n.Name))
-}
-
-// fieldsOfAccount returns the keys of driver_info with the account's password. A Redfish node may repeat its login for a console over
-// IPMI, whose tries with the old password would lock the account.
-func (s *step) fieldsOfAccount() []string {
-	info, own := s.n.DriverInfo, s.env.Facts.Drivers.Of(s.n, "power").Reach
-	fields := []string{own.Key("password")}
-	for _, other := range s.env.Facts.Drivers {
-		repeats := func(part string) bool {
-			value := info[other.Reach.Key(part)]
-			return value != nil && fmt.Sprint(value) == fmt.Sprint(info[own.Key(part)])
-		}
-		if repeats("username") && repeats("password") {
-			fields = append(fields, other.Reach.Key("password"))
-		}
-	}
-	return fields
-}
-
-// forgetPasswordKey follows a PATCH.
-func (s *step) forgetPasswordKey() {
-	if s.storedPassword(s.old) != s.storedPassword(s.n) {
-		s.n.DriverInternalInfo = node.Without(s.n.DriverInternalInfo, node.PasswordKeyKey, node.PasswordSetAtKey, node.PasswordChangeKey)
-	}
+		`. If the BMC has another password than the stored one, store it with "ferrite node set", and repeat at once`
 }
 
 // settlePasswordChange tells clients of an end that has come from elsewhere, such as a forced release.

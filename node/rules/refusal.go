@@ -18,14 +18,40 @@ func (s *step) onLoginRefused(m node.LoginRefused) (node.Decision, error) {
 	return s.commit()
 }
 
-// letIn clears a refusal after a successful command that required a login.
-func (s *step) letIn(m node.Done) {
-	if m.Err == "" && m.ReadErr == "" && operations[s.n.Intent.Verb].login {
+// countLogin takes what an operation's login has shown. A change of the password does its own counting, for both passwords.
+func (s *step) countLogin(m node.Done) {
+	switch {
+	case m.Refused != nil && isNewRefusal(s.n, m.Refused):
+		s.n.Refused = m.Refused
+	case m.Err == "" && m.ReadErr == "" && operations[s.n.Intent.Verb].login:
 		s.n.Refused = nil
 	}
 }
 
-// forgetRefusals follows a change of the login.
+// countChangedLogin follows a PATCH of the login. The account keeps its count, and the new login gets one try.
+func (s *step) countChangedLogin(trial *node.LoginTrial) {
+	count := s.n.Refused.Lifted()
+	s.forgetRefusals()
+	switch {
+	case trial != nil:
+		s.n.Refused = trial.Refused
+	case s.sameAccount():
+		s.n.Refused = count
+	}
+}
+
+// sameAccount reports whether a PATCH has left the BMC and the user as they were.
+func (s *step) sameAccount() bool {
+	drivers := s.env.Facts.Drivers
+	user := drivers.Of(s.n, "power").Reach.Key("username")
+	return drivers.PlaceOf(s.old) == drivers.PlaceOf(s.n) && sameValues(s.old.DriverInfo, s.n.DriverInfo, []string{user})
+}
+
+func isNewRefusal(n *node.Node, r *node.Refusal) bool {
+	return n.Refused == nil || !n.Refused.At.Equal(r.At)
+}
+
+// forgetRefusals clears the count, also that of the console.
 func (s *step) forgetRefusals() {
 	n := s.n
 	n.Refused = nil
@@ -37,14 +63,11 @@ func (s *step) forgetRefusals() {
 
 // keepRefusal records a refusal and reports whether the record changed; nil is ignored.
 func (s *step) keepRefusal(r *node.Refusal) bool {
-	if r == nil {
-		return false
-	}
-	if known := s.old.Refused; known != nil && known.At.Equal(r.At) {
+	if r == nil || !isNewRefusal(s.old, r) {
 		return false
 	}
 	s.n.Refused = r
-	if r.Until.After(s.env.Now) {
+	if r.OfStored() && r.Until.After(s.env.Now) {
 		s.saySuspended(r)
 	}
 	return true
@@ -64,13 +87,13 @@ func (s *step) saySuspended(r *node.Refusal) {
 
 // resumeReadings removes the text once the refusal is gone, also from a node whose errors the power sync leaves alone.
 func (s *step) resumeReadings() {
-	if rest, said := s.n.ErrorAfter(node.NoteSuspended); said && s.n.Refused == nil {
+	if rest, said := s.n.ErrorAfter(node.NoteSuspended); said && !s.n.Refused.OfStored() {
 		s.n.SetError(node.NoNote, rest)
 	}
 }
 
-// sameLogin reports whether two versions of a node log in to the same BMC in the same way. A change to any driver's keys voids a
-// refusal: the node may have had another power interface when it was refused.
+// sameLogin reports whether two versions of a node log in to the same BMC in the same way. A change to any driver's keys ends a
+// pause: the node may have had another power interface when it was refused.
 func sameLogin(d node.Drivers, a, b *node.Node) bool {
 	for _, s := range d {
 		if !sameValues(a.DriverInfo, b.DriverInfo, s.Reach.Login) || !sameValues(a.Properties, b.Properties, s.Reach.Properties) {

@@ -74,7 +74,7 @@ func message(t *testing.T, name string, f map[string]any) node.Msg {
 		&node.CreateNode{Node: &node.Node{}}, &node.DeleteNode{}, &node.SetMaintenance{}, &node.SetPower{}, &node.SetProvision{}, &node.SetBootDevice{}, &node.InjectNMI{},
 		&node.SetConsole{}, &node.SetTraits{}, &node.Release{}, &node.Activated{}, &node.GetBootDevice{},
 		&node.AttachMedia{}, &node.DetachMedia{}, &node.SetIndicator{}, &node.SetBootMode{}, &node.SetSecureBoot{},
-		&node.CallVendor{}, &node.Identify{}, &node.SetBMCPassword{}, &node.Lookup{}, &node.Heartbeat{}, &node.ContinueInspection{}, &node.BootProgress{}, &node.RunChildStep{}, &node.InstallerSign{},
+		&node.CallVendor{}, &node.Identify{}, &node.ProvePassword{}, &node.SetBMCPassword{}, &node.Lookup{}, &node.Heartbeat{}, &node.ContinueInspection{}, &node.BootProgress{}, &node.RunChildStep{}, &node.InstallerSign{},
 		&node.ChangeVIF{}, &node.RepeatCleanUp{}, &node.RestoreLine{},
 	} {
 		if m.MsgName() != name {

@@ -147,7 +147,7 @@ func (s *step) patchRules(op string, m node.UpdateNode) error {
 func (s *step) sideEffects(m node.UpdateNode) {
 	n := s.n
 	if !sameLogin(s.env.Facts.Drivers, s.old, n) {
-		s.forgetRefusals()
+		s.countChangedLogin(m.Trial)
 		s.forgetPasswordKey()
 	}
 	s.moved()

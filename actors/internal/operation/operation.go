@@ -38,6 +38,7 @@ type Runner struct {
 	Commands  context.Context // ends when commands in flight are cancelled too
 	Permits   *permit.Issuer
 	Driver    func(n *node.Node, kind string) *bmc.Driver // nil = that interface has none
+	Skills    node.Drivers
 	Latency   *latency.Table
 	Logger    *slog.Logger
 	FirstRead time.Duration // the pause before the first regular read after a power command
@@ -47,6 +48,9 @@ type Runner struct {
 
 	// Holders returns the other nodes that have one of some values on record.
 	Holders func(*node.Node, ...node.Identity) []*node.Node
+
+	// Identify asks a node's BMC for its machine, and returns when the rules have judged the answer.
+	Identify func(context.Context, *node.Node) (node.Identity, error)
 
 	// AwaitRepeat waits until a power-on of the power sync may be sent again (P10).
 	AwaitRepeat func(context.Context, *node.Node) error
@@ -187,7 +191,7 @@ func (o *Op) send(op latency.Op, b *budget, command mutation) (node.Done, bool) 
 		reported := b.count(err)
 		if !errors.Is(err, bmc.ErrPermit) || unknown && o.n.Intent.AtMostOnce() {
 			done := node.Done{Err: reported.Error(), Unknown: unknown || lost > 0 && Transient(err), LoginRefused: errors.Is(err, bmc.ErrLogin)}
-			done.OtherWay = errors.Is(err, bmc.ErrOtherWay)
+			done.OtherWay, done.Refused = errors.Is(err, bmc.ErrOtherWay), bmc.RefusalIn(err)
 			if r, ok := errors.AsType[*node.Error](err); ok && cause == nil {
 				done.Cause = r.Kind
 			}

@@ -79,10 +79,10 @@ func (o *Op) drivePower(e node.Effect) (node.Done, bool) {
 			return o.followShutdown(d, e)
 		case !e.Again && o.switchesUnread(err):
 		case err != nil && !e.Again:
-			return node.Done{ReadErr: err.Error(), LoginRefused: errors.Is(err, bmc.ErrLogin)}, true
+			return node.Done{ReadErr: err.Error(), LoginRefused: errors.Is(err, bmc.ErrLogin), Refused: bmc.RefusalIn(err)}, true
 		case err != nil && e.Act == node.SoftPowerOff, // the machine may be off, and its button would switch it on
 			err != nil && b.left() == 0:
-			return node.Done{Err: err.Error(), Unknown: true, LoginRefused: errors.Is(err, bmc.ErrLogin)}, true
+			return node.Done{Err: err.Error(), Unknown: true, LoginRefused: errors.Is(err, bmc.ErrLogin), Refused: bmc.RefusalIn(err)}, true
 		}
 	}
 	if act := actions[e.Act]; act != "" {

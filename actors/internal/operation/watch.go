@@ -95,7 +95,7 @@ func (o *Op) await(d *bmc.Driver, e node.Effect, again func(left time.Duration) 
 	case s.state == node.PowerUnknown:
 		text := fmt.Sprintf("the BMC accepted the command, but has not reported after %s of waiting (limit %s) whether the machine has reached %s: %v",
 			waited, limit, e.Want, s.err)
-		return node.Done{Taken: true, Err: text, LoginRefused: errors.Is(s.err, bmc.ErrLogin)}, true
+		return node.Done{Taken: true, Err: text, LoginRefused: errors.Is(s.err, bmc.ErrLogin), Refused: bmc.RefusalIn(s.err)}, true
 	case s.state == node.PoweringOn && e.Want == node.PowerOn:
 		return node.Done{Taken: true, State: s.state, Err: fmt.Sprintf("Failed to set node power state to %s. After %s of waiting (limit %s) it is still %q. "+
 			"If its BMC says so throughout the start, raise power_state_change_timeout.", e.Want, waited, limit, s.state)}, true

@@ -87,7 +87,7 @@ const (
 	stateBits   = 0xff    // an index into powerStates
 	cleanBit    = 1 << 8  // the rules would commit nothing for a reading that matches the record (P1)
 	owedBit     = 1 << 9  // a failed request may have left the machine off, although its record says on (P11)
-	heldBit     = 1 << 10 // a change of the password has left refusals (S26); the expiry is then that of their hold
+	provesBit   = 1 << 10 // the next login belongs to a password that a change has left unproven (S26)
 	lacksMACBit = 1 << 11 // the BMC is yet to be asked for its MAC address (I1)
 	expiryShift = 12      // the other bits are the Unix second at which cleanBit ends; 0 = never
 )
@@ -110,12 +110,6 @@ func (e *entry) expectedPower() uint64 {
 		return power & stateBits
 	}
 	return power & (stateBits | cleanBit)
-}
-
-// loginsReserved is node.Node.LoginsReserved for a node without an operation.
-func (e *entry) loginsReserved() bool {
-	power := e.want.power.Load()
-	return power&heldBit != 0 && e.s.cfg.Clock().Unix() < int64(power>>expiryShift)
 }
 
 // synced reports whether the node's power is read from a BMC and compared.
@@ -149,7 +143,9 @@ func (e *entry) update(n *node.Node) {
 	if n.Maintenance && n.Fault != node.FaultPower { // anybody may switch the machine off by hand meanwhile
 		e.seen.followed.Store(true)
 	}
+	counted := e.want.refused.Load()
 	e.expect(n, mode, settings.Policy)
+	newCount := e.want.refused.Load() != counted || n.Refused != nil && oldMode == modeSkip
 	if !first && oldPower != powerCode(n.PowerState) {
 		if n.PowerState == node.PowerOn || n.PowerState == node.PowerOff { // the state was read before it was written
 			e.seen.confirmed.Store(time.Now().UnixNano())
@@ -171,7 +167,7 @@ func (e *entry) update(n *node.Node) {
 		e.want.virtual.Store(d.Caps.Recorded)
 		e.want.ipmi.Store(s.cfg.Skills.Of(n, "power").Protocol == "")
 		if d.Poller != nil && !d.Caps.Recorded && mode != modeSkip {
-			e.prepare(d.Poller, n)
+			e.prepare(d.Poller, n, newCount)
 		}
 	}
 }
@@ -186,8 +182,8 @@ func (e *entry) expect(n *node.Node, mode uint32, policy *node.Policy) {
 		power |= owedBit
 	}
 
-	if n.Refused != nil && n.Refused.ByChange {
-		power |= heldBit | uint64(n.Refused.Until.Unix())<<expiryShift
+	if n.TriesKeptPassword() {
+		power |= provesBit
 	} else if mode == modeSync && !e.net.host.Load().addressChanged() {
 		switch from, needed := rules.NeedsMatch(policy, n, e.s.cfg.Shared(n)); {
 		case !needed:
@@ -220,8 +216,8 @@ type handle struct {
 	closed bool
 }
 
-// prepare makes the handle, and makes it again when the node's BMC has changed.
-func (e *entry) prepare(p bmc.Poller, n *node.Node) {
+// prepare makes the handle, and makes it again when the node's BMC or its count of refused logins has changed (S28).
+func (e *entry) prepare(p bmc.Poller, n *node.Node, newCount bool) {
 	h := &e.handle
 	vendor, _ := n.Properties["vendor"].(string)
 	power := unique.Make(n.Interfaces["power"])
@@ -229,17 +225,19 @@ func (e *entry) prepare(p bmc.Poller, n *node.Node) {
 	defer h.mu.Unlock()
 
 	sameDriver := h.vendor == vendor && h.power == power
-	current := h.open != nil && sameDriver && reflect.DeepEqual(h.info, n.DriverInfo)
-	if h.closed || current {
+	sameBMC := h.open != nil && sameDriver && reflect.DeepEqual(h.info, n.DriverInfo)
+	if h.closed || sameBMC && !newCount {
 		return
 	}
 
 	fresh, err := p.Prepare(n)
-	if h.open != nil { // it may be another machine now
+	if h.open != nil && !sameBMC { // it may be another machine now
 		e.seen.health.Store(0)
 		e.seen.signs.Store(0)
 		e.seen.expiry.Store(0)
 		e.seen.sensors.Store(nil)
+	}
+	if h.open != nil {
 		h.open.Close()
 	}
 	h.open, h.info, h.vendor, h.power = nil, n.DriverInfo, vendor, power

@@ -11,6 +11,7 @@ import (
 
 	"ferrite/actors/internal/latency"
 	"ferrite/bmc"
+	"ferrite/inventory/health"
 	"ferrite/node"
 )
 
@@ -53,8 +54,10 @@ func (e *entry) poll(extra bool) bool {
 		}
 		return false
 	}
-	if e.loginsReserved() {
+	if e.want.power.Load()&provesBit != 0 {
 		e.pace.hinted.Store(false)
+		e.seen.failure.Store(uint32(health.RefusesLogin))
+		e.report(node.ProvePassword{})
 		return false
 	}
 	r := &e.reading
@@ -193,7 +196,8 @@ func (e *entry) failed(r *result, err error) {
 		refusal = b.Refused
 	}
 	e.paceAfterFailure(r.mode, skipped(err))
-	if r.mode != modeSkip && (!skipped(err) || bmc.Denied(err)) {
+	namesCause := !skipped(err) || bmc.Denied(err) || !e.failure().Failed() // a machine that is not read is a problem, whatever the cause
+	if r.mode != modeSkip && namesCause {
 		e.noteFailure(err)
 	}
 
@@ -218,12 +222,9 @@ func (e *entry) lastRetry() bool {
 	return int(e.want.fails.Load()) >= e.s.settings.Load().Policy.MaxRetries
 }
 
-// finalRefusals is the number of consecutive login refusals that count as final; readings then retry only every few hours.
-const finalRefusals = 2
-
 // skipped reports whether an error says nothing about the machine, because the BMC is in backoff and nothing was sent. A finally
 // refused login does count against the retries of the power sync: the machine's power will be unreadable for hours.
 func skipped(err error) bool {
 	b, ok := errors.AsType[*bmc.Error](err)
-	return ok && b.Unasked && (!b.Auth || b.Refused == nil || b.Refused.Times < finalRefusals)
+	return ok && b.Unasked && (!b.Auth || b.Refused == nil || b.Refused.Times < node.MaxRefusals)
 }

@@ -170,8 +170,8 @@ func (w *Witness) answer(uuid string, q node.Question) {
 	} else {
 		_, err = w.Identify(ctx, n)
 	}
-	if b, ok := errors.AsType[*bmc.Error](err); ok && b.Refused != nil { // the record then keeps us from locking the account
-		_ = w.report(ctx, n, node.LoginRefused{Rev: n.Rev, Refused: b.Refused}) // if that is lost, the next question reports it
+	if count := bmc.RefusalIn(err); count != nil { // the record then keeps us from locking the account
+		_ = w.report(ctx, n, node.LoginRefused{Rev: n.Rev, Refused: count}) // if that is lost, the next question reports it
 	}
 	if err != nil && q == node.CompareMachine && w.cfg.Context.Err() == nil {
 		w.cfg.Logger.Warn("a BMC shows another machine, which could not be identified: its readings are ignored", "node", uuid, "error", err)

@@ -25,6 +25,7 @@ type Call struct {
 	Known    *node.Refusal // login refusal from the node's record, nil = none
 	For      node.GUID     // it is sent only in a session that has this GUID, or none; zero = in any
 	AsksGUID bool          // its result is the session's GUID, in place of the answer
+	Anew     bool          // it ends the open session, and logs in again
 	Priv     byte          // privilege level that it needs
 	Mutating bool          // it needs a permit
 	Permit   bmc.Permit
@@ -70,10 +71,7 @@ type outcome struct {
 
 // failedWith returns the outcome of a call to this BMC that ends with an error.
 func (r *record) failedWith(err error) outcome {
-	if denied(err) {
-		return outcome{err: err, auth: true, refused: r.last}
-	}
-	return outcome{err: err}
+	return outcome{err: err, auth: denied(err), refused: r.refusalIn(err)}
 }
 
 // fenced reports whether the call needs a permit. An opening does (S14), but it may be repeated and delays no power command.

@@ -32,8 +32,6 @@
 //
 // A serial console (OpenLine) has a second session with another source port; package sol decides what it sends.
 //
-// A Trial (Try) logs in exactly once, on a socket of its own and outside the rates. It serves the change of a password.
-//
 // # Failure
 //
 // A BMC that gave no answer is probed outside a session before the next reading (probe.go). A process that keeps dying opens

@@ -19,6 +19,20 @@ var errRefusedBefore = fmt.Errorf("%w some time ago, as the node's record says; 
 // errSpent says that other logins were refused too often to try this one.
 var errSpent = errors.New("this BMC has refused other logins a while ago, and one more refusal could lock its accounts")
 
+// errMute pauses the logins as a refusal does, but is not reported as one.
+var errMute = errors.New("the BMC does not answer the login (RAKP 1): packets are lost, or it ignores an unknown ipmi_username")
+
+// mayLock reports whether a BMC may have counted a failed login.
+func mayLock(err error) bool { return errors.Is(err, rmcp.ErrLogin) || errors.Is(err, errMute) }
+
+// refusalIn returns the count that belongs into the report of an error, or nil.
+func (r *record) refusalIn(err error) *node.Refusal {
+	if errors.Is(err, rmcp.ErrLogin) {
+		return r.last
+	}
+	return nil
+}
+
 // refusals is what a record remembers of the refusals of its login.
 type refusals struct {
 	last   *node.Refusal   // nil = none since a login was accepted
@@ -30,7 +44,7 @@ type refusals struct {
 
 // insist lets a user request retry a refused login, if the policy allows it. Readings stay in back-off.
 func (sh *shard) insist(r *record, c *Call) {
-	if !r.spent.MayRetry(sh.now, c.By, r.by, c.Look) || r.stage == quarantined || !errors.Is(r.cause, rmcp.ErrLogin) {
+	if !r.spent.MayRetry(sh.now, c.By, r.by, c.Look) || r.stage == quarantined || !mayLock(r.cause) {
 		return
 	}
 	if r.heldTill > r.restTill {
@@ -41,30 +55,36 @@ func (sh *shard) insist(r *record, c *Call) {
 
 // later adds the retry time, and advice until then, to a refusal.
 func (sh *shard) later(r *record, err error) error {
-	if !errors.Is(err, rmcp.ErrLogin) {
+	if !mayLock(err) {
 		return err
 	}
 	at := time.Now().Add(time.Duration(r.heldTill - sh.now)).UTC().Add(time.Second)
 	return fmt.Errorf("%w. It is tried again from %s on, and at once when somebody gives a power command or changes the node's login", err, at.Format(time.TimeOnly+"Z"))
 }
 
+func (sh *shard) policy() lockout.Policy {
+	return lockout.Policy{BackOff: sh.cfg.AuthBackOff, Rest: max(sh.cfg.AuthBackOff, sh.cfg.AuthRest)}
+}
+
 // refuse notes that the BMC has refused the login now, or age ago as the node's record says. Times counts consecutive refusals.
 func (sh *shard) refuse(r *record, err error, last *node.Refusal, age time.Duration) {
 	r.last = last
 	at := sh.now - int64(age)
-	if till := at + int64(sh.cfg.AuthBackOff); till > sh.now {
+	pause := sh.policy().PauseAfter(last, lockout.Ordinary)
+	if till := at + int64(min(pause, sh.cfg.AuthBackOff)); till > sh.now {
 		r.heldTill, r.cause = till, err
 	}
-	if till := at + int64(sh.cfg.AuthRest); last.Times > 1 && till > sh.now {
+	if till := at + int64(pause); last.Times >= node.MaxRefusals && till > sh.now {
 		r.restTill, r.restCause = till, err
 	}
-	r.spent.Spend(at, 1)
+	if pause > 0 {
+		r.spent.Spend(at, 1)
+	}
 }
 
 // refusedNow notes that the BMC has just refused the login.
 func (sh *shard) refusedNow(r *record, err error) {
-	policy := lockout.Policy{BackOff: sh.cfg.AuthBackOff, Rest: max(sh.cfg.AuthBackOff, sh.cfg.AuthRest)}
-	sh.refuse(r, err, policy.Refuse(r.last, time.Now(), lockout.Ordinary), 0)
+	sh.refuse(r, err, sh.policy().Refuse(r.last, time.Now(), lockout.Ordinary), 0)
 	if r.by = nil; r.cur != nil {
 		r.by = r.cur.By
 	}
@@ -81,15 +101,22 @@ func (sh *shard) refusedNow(r *record, err error) {
 	}
 }
 
-// remember adopts the refusal in a node's record, unless this process has logged in or was refused later. If the clock was set
-// back, a time in the future counts as now.
+// remember adopts the count in a node's record, unless this login has a session, or was accepted or refused later. If the clock was
+// set back, a time in the future counts as now.
 func (sh *shard) remember(r *record, known *node.Refusal) {
-	if known == nil || known.Times < 1 || r.lastUse != 0 || r.stage == quarantined || r.last != nil && !known.At.After(r.last.At) {
+	if known == nil || known.Times < 1 || r.stage == quarantined {
 		return
 	}
-	age := max(0, time.Since(known.At))
+	age := time.Since(known.At)
+	acceptedLater := r.letIn != 0 && (age < 0 || r.letIn >= sh.now-int64(age))
+	refusedLater := r.last != nil && !known.At.After(r.last.At)
+	if r.sess != nil || acceptedLater || refusedLater {
+		return
+	}
+
+	age, r.spent = max(0, age), lockout.Budget{}
 	sh.refuse(r, errRefusedBefore, known, age)
-	if known.Times == lockout.MaxRefusals { // the other one was AuthBackOff earlier; later ones are hours apart
+	if known.Times == node.MaxRefusals && known.OfStored() { // the other one was AuthBackOff earlier; later ones are hours apart
 		r.spent.Spend(sh.now-int64(age), 1)
 	}
 }
@@ -110,17 +137,23 @@ func (sh *shard) overspent(r *record) error {
 		newest.Merge(k.spent)
 	}
 	sh.mu.Unlock()
-	if !newest.Spent(sh.now) || r.letIn != 0 && r.letIn+int64(lockout.Window) > newest[0] {
+	if !newest.Spent(sh.now) || r.letIn != 0 && r.letIn+int64(node.RefusalWindow) > newest[0] {
 		return nil
 	}
 	return errSpent
 }
 
-// remembered returns until when an unused record is kept for its refusal history.
+// suiteMemory outlasts a change of the password, whose logins then need not find the cipher suite again.
+const suiteMemory = 10 * time.Minute
+
+// remembered returns until when an unused record is kept for its refusals, or for a cipher suite that it had to find.
 func (r *record) remembered() int64 {
 	till := max(r.heldTill, r.restTill)
-	if !r.has(flagReleased) {
-		till = max(till, r.spent[1])
+	if r.has(flagReleased) {
+		return till
 	}
-	return till
+	if r.suite > 0 && r.lastUse != 0 {
+		till = max(till, r.lastUse+int64(suiteMemory))
+	}
+	return max(till, r.spent[1])
 }

@@ -6,7 +6,7 @@ package engine
 import (
 	"testing"
 
-	"ferrite/internal/shared/lockout"
+	"ferrite/node"
 )
 
 // Any project can name a BMC with a wrong password. That must not stop the readings under a login that works.
@@ -16,7 +16,7 @@ func TestLoginsThatNeverWorkedDoNotStopOneThatDoes(t *testing.T) { // A6
 		good := b.peer(1)
 		b.sh.forget(good.r)
 		good.r.lastUse, good.r.letIn = 0, 1
-		b.advance(lockout.Window)
+		b.advance(node.RefusalWindow)
 		for _, p := range []*peer{good.sibling("one"), good.sibling("two")} {
 			if worked { // then the BMC's passwords have changed, and the next refusal may lock it
 				p.r.letIn = 1

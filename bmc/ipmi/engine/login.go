@@ -5,7 +5,6 @@ package engine
 
 import (
 	"errors"
-	"fmt"
 	"net/netip"
 	"sync"
 	"time"
@@ -19,6 +18,7 @@ var spareHandshakes = sync.Pool{New: func() any { return new(rmcp.Handshake) }}
 
 // startHandshake begins a login.
 func (sh *shard) startHandshake(r *record) {
+	sh.inheritSuite(r)
 	sh.newHandshake(r)
 	sh.greet(r)
 }
@@ -43,10 +43,9 @@ func (sh *shard) newHandshake(r *record) {
 	sh.stats.handshakes.Add(1)
 }
 
-// sendHandshake sends the handshake message that awaits its answer. Only Open Session is sent again when that is late. To a BMC each copy of RAKP 1
-// and 3 is another message: where the login is refused, each counts as a failed login; OpenBMC makes a new random number for each RAKP 1,
-// which voids its answer to the one before, and other keys for each RAKP 3, which spoil the session. So these go out once, and have as
-// long for their answer as all tries together.
+// sendHandshake sends the handshake message that awaits its answer. A copy of RAKP 1 or 3 must not follow a message that is only slow: a
+// BMC may count each as a failed login, and OpenBMC makes a new random number for each RAKP 1, and other keys for each RAKP 3. So these
+// wait as long for their answer as all tries of another message together, and only the answer to the latest copy counts.
 func (sh *shard) sendHandshake(r *record, first bool) {
 	if first {
 		r.try = 0
@@ -76,19 +75,29 @@ func (sh *shard) handshakeTimer(r *record) {
 		sh.endGreeting(r, ungreetedPort)
 	case r.hs.Phase == rmcp.PhaseOpen && int(r.try) < sh.tries(r):
 		sh.sendHandshake(r, false)
+	case sh.muted(r):
+		sh.handshakeFailed(r, errMute)
+	case sh.resends(r):
+		r.hs.Retag()
+		sh.sendHandshake(r, false)
 	default:
-		heard := r.hs.Phase != rmcp.PhaseOpen
-		muted, err := sh.muted(r), sh.unanswered(r, r.hs.Phase.String())
-		if muted {
-			sh.handshakeFailed(r, fmt.Errorf("%w: %w", rmcp.ErrMute, err))
-			return
-		}
-		if !heard && sh.guesses(r) { // some BMCs are silent on a suite they do not know
-			sh.skipSuite(r)
-		}
-		if sh.lastLogin(r) || !sh.retry(r, err, heard || r.fails == 0) {
-			sh.handshakeFailed(r, err)
-		}
+		sh.handshakeUnanswered(r)
+	}
+}
+
+// resends reports whether RAKP 1 or 3 is sent again. A BMC may count a login that is given up, so that comes last.
+func (sh *shard) resends(r *record) bool {
+	return r.hs.Phase != rmcp.PhaseOpen && r.hs.Tagged && int(r.try) < sh.tries(r) && !sh.lastLogin(r)
+}
+
+// handshakeUnanswered gives a login up, and begins another if the job may.
+func (sh *shard) handshakeUnanswered(r *record) {
+	heard, err := r.hs.Phase != rmcp.PhaseOpen, sh.unanswered(r, r.hs.Phase.String())
+	if !heard && sh.guesses(r) { // some BMCs are silent on a suite they do not know
+		sh.skipSuite(r)
+	}
+	if sh.lastLogin(r) || !sh.retry(r, err, heard || r.fails == 0) {
+		sh.handshakeFailed(r, err)
 	}
 }
 
@@ -121,10 +130,14 @@ func (sh *shard) handshakePacket(h rmcp.Header, from netip.AddrPort) rmcp.Reason
 		return rmcp.DropHandshake
 	}
 	sh.at = r
+	answersCopy := r.try > 1 && r.hs.Phase != rmcp.PhaseOpen
 	s, err := r.hs.Receive(h.Kind, h.Payload)
 	switch {
 	case errors.Is(err, rmcp.ErrIgnore):
 		return rmcp.DropHandshake
+	case err != nil && answersCopy && (r.hs.Phase == rmcp.PhaseRAKP4 || errors.Is(err, rmcp.ErrRestart)): // the first one has ended the login
+		sh.wheel.clear(r)
+		sh.handshakeUnanswered(r)
 	case err != nil:
 		sh.wheel.clear(r)
 		sh.handshakeFailed(r, err)
@@ -208,10 +221,12 @@ func (sh *shard) handshakeFailed(r *record, err error) {
 	}
 	sh.endHandshake(r)
 	switch {
-	case errors.Is(err, rmcp.ErrLogin): // stop at once: another try could lock the account
-		sh.stats.refused.Add(1)
+	case mayLock(err): // stop at once: another try could lock the account
+		if denied(err) {
+			sh.stats.refused.Add(1)
+		}
 		if !r.has(flagLogged) {
-			sh.log.Warn("BMC refuses the login; it is left alone for a while", "bmc", r.Addr.String(), "user", r.Login.Value().User, "for", sh.cfg.AuthBackOff.String(), "cause", err)
+			sh.log.Warn("BMC has not accepted the login; it is left alone for a while", "bmc", r.Addr.String(), "user", r.Login.Value().User, "for", sh.cfg.AuthBackOff.String(), "cause", err)
 		}
 		r.flags |= flagLogged
 		sh.refusedNow(r, err)

@@ -15,13 +15,12 @@ import (
 
 // request is a message from another goroutine to a shard. release closes a handle.
 type request struct {
-	rec      *record
-	sink     bmc.Sink
-	call     *Call
-	known    *node.Refusal // login refusal from the node's record
-	via      rmcp.Route
-	release  bool
-	accepted bool // a Trial has logged in
+	rec     *record
+	sink    bmc.Sink
+	call    *Call
+	known   *node.Refusal // login refusal from the node's record
+	via     rmcp.Route
+	release bool
 }
 
 // request handles one request.
@@ -39,8 +38,6 @@ func (sh *shard) request(q *request) {
 			sh.settle(r)
 		}
 		sh.want(r, false)
-	case q.accepted:
-		sh.forgive(r)
 	case q.call != nil:
 		sh.remember(r, q.call.Known)
 		answered := r.last != nil && q.call.By != r.by && r.shared.Answers(q.via, q.call.By, time.Since(r.last.At))
@@ -94,7 +91,7 @@ func (sh *shard) refusal(r *record) error {
 	switch {
 	case sh.shuttingDown:
 		return ErrClosed
-	case r.heldTill > sh.now && (r.stage == quarantined || errors.Is(r.cause, rmcp.ErrLogin)): // nobody waits for minutes
+	case r.heldTill > sh.now && (r.stage == quarantined || mayLock(r.cause)): // nobody waits for minutes
 		return r.cause
 	case r.stage == quarantined:
 		r.stage, r.cause = idle, nil
@@ -125,9 +122,12 @@ func (sh *shard) answerAll(list **waiter, state node.PowerState, err error) {
 
 // failure is the error of a reading.
 func (sh *shard) failure(r *record, err error) *bmc.Error {
-	b := &bmc.Error{By: Protocol, Command: PowerStatus, Address: r.Addr.String(), Auth: denied(err), Reached: reached(err), Err: err, Refused: r.last}
-	if errors.Is(err, rmcp.ErrAnswered) || errors.Is(err, rmcp.ErrSuite) {
+	b := &bmc.Error{By: Protocol, Command: PowerStatus, Address: r.Addr.String(), Auth: denied(err), Reached: reached(err), Err: err, Refused: r.refusalIn(err)}
+	switch {
+	case errors.Is(err, rmcp.ErrAnswered), errors.Is(err, rmcp.ErrSuite):
 		b.Cause = health.BadAnswer
+	case errors.Is(err, errSpent):
+		b.Cause = health.RefusesLogin
 	}
 	return b
 }

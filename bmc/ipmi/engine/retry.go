@@ -19,14 +19,14 @@ const (
 	// may mean a failed login by that, and count it.
 	mostForgotten = 2
 
-	// Some BMCs ignore an unknown user and count a failed login. This many unanswered logins in a row count as a refusal; ipmitool
+	// Some BMCs ignore an unknown user and count a failed login. This many unanswered RAKP 1 in a row pause the logins; ipmitool
 	// sends four per command. Packet loss alone causes shorter runs at one BMC in a few thousand. If the login worked before, the BMC
 	// is more likely busy.
 	mostMute      = 3
 	mostMuteSince = 6
 )
 
-// muted counts a login that was not answered, and reports whether that is a refusal. On a lossy network it is not.
+// muted counts a login that was not answered, and reports whether the logins must pause. On a lossy network they do not.
 func (sh *shard) muted(r *record) bool {
 	most := uint8(mostMute)
 	if r.letIn != 0 {

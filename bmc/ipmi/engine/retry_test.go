@@ -145,7 +145,8 @@ func TestReadingsHaveOneHandshakeMore(t *testing.T) {
 
 	p.r.fails, b.wire.sent = 0, nil
 	s = p.poll()
-	b.openSession(p.r) // it is heard, and RAKP 2 is lost
+	b.openSession(p.r)    // it is heard, and RAKP 2 is lost
+	p.r.hs.Tagged = false // so RAKP 1 is not sent again
 	b.advance(9 * time.Second)
 	if p.r.stage != handshaking || p.r.hs.Phase != rmcp.PhaseOpen || s.n != 0 || b.probes() != 0 {
 		t.Errorf("stage %d, %d probes, the reading %+v: wanted a new handshake at once", p.r.stage, b.probes(), s)

@@ -137,6 +137,9 @@ func (sh *shard) begin(r *record) {
 func (sh *shard) startJob(r *record, flags flag) {
 	r.flags &^= flagFresh | flagPriv | flagProbed | flagDoubt | flagSilent | flagLost | flagRaise | flagKeepAlive
 	r.flags |= flags
+	if r.cur != nil && r.cur.Anew {
+		sh.closeSession(r)
+	}
 	if r.forBlade() { // as ipmitool does: controllers differ in the level that they want for Send Message
 		r.flags |= flagRaise
 	}
@@ -304,7 +307,7 @@ func (sh *shard) failAll(r *record, err error) {
 // hold serves a record whose BMC is in back-off: polls fail at once; calls wait for their turn unless the login was refused.
 func (sh *shard) hold(r *record) {
 	sh.restPolls(r, r.cause)
-	if denied(r.cause) {
+	if denied(r.cause) || mayLock(r.cause) {
 		sh.failAll(r, r.cause)
 	}
 	sh.failHastyReads(r)

@@ -135,8 +135,8 @@ func TestAnEmptyCodeIsNoWrongPassword(t *testing.T) {
 	}
 }
 
-// RAKP 1 and 3 go out once in a handshake: each copy is a login of its own to a BMC. Their answers may take five seconds.
-func TestLoginMessagesAreSentOnce(t *testing.T) {
+// The answers to RAKP 1 and 3 may take five seconds. Only then follows a copy, within the same login.
+func TestLoginMessagesAreSentAgainLate(t *testing.T) {
 	b := onTable(t, nil)
 	p := b.peer(1)
 	b.sh.forget(p.r)
@@ -155,9 +155,14 @@ func TestLoginMessagesAreSentOnce(t *testing.T) {
 			t.Fatalf("message %#x was sent %d times in 5 s, the reading got %+v: wanted one that is still waited for", kind, len(ids), s)
 		}
 	}
+	first := p.r.hs.Tag
 	b.advance(4 * time.Second)
-	if p.r.hs == nil || p.r.hs.Phase != rmcp.PhaseOpen {
-		t.Error("no other handshake after the answer did not come")
+	if _, ids := b.handshakes(rmcp.PayloadRAKP3); len(ids) != 2 || p.r.hs.Tag == first {
+		t.Fatalf("RAKP 3 was sent %d times: wanted a copy with a tag of its own", len(ids))
+	}
+	b.say(p.r, rmcp.PayloadRAKP4, append([]byte{p.r.hs.Tag, 0x0f, 0, 0}, word(p.r.hs.Own)...)...) // the first one has opened the session
+	if b.advance(time.Second); s.n != 0 || p.r.hs == nil || p.r.hs.Phase != rmcp.PhaseOpen {
+		t.Error("no other handshake after the copy was turned down")
 	}
 }
 
@@ -192,12 +197,12 @@ func TestSilentRefusals(t *testing.T) {
 		letIn      bool
 		lost       bool // the first Open Session
 		most       int  // logins in three minutes
-		taken      bool // for a refusal
+		taken      bool // the logins pause
 		perRequest int  // logins of a request after that
 	}{
 		{"never let in", false, false, mostMute, true, mostMute},
 		{"let in before", true, false, mostMuteSince + 1, true, mostMute}, // one ends with its request, and says nothing
-		{"packets are lost", false, true, 20, false, 0},
+		{"packets are lost", false, true, 3 * 60 / 7, false, 0},           // each has 7 s for its answer
 	} {
 		t.Run(x.name, func(t *testing.T) {
 			b := onTable(t, nil)
@@ -211,8 +216,9 @@ func TestSilentRefusals(t *testing.T) {
 				for end := b.sh.now + int64(span); b.sh.now < end; b.advance(100 * time.Millisecond) {
 					if r := p.r; r.stage == handshaking && r.hs.Phase == rmcp.PhaseOpen && (!x.lost || r.try > 1) {
 						b.openSession(r)
-						logins++
 					}
+					_, named := b.handshakes(rmcp.PayloadRAKP1)
+					logins, b.wire.sent = logins+len(named), nil
 				}
 			}
 			var c *Call
@@ -221,8 +227,8 @@ func TestSilentRefusals(t *testing.T) {
 				run(time.Minute + time.Second)
 			}
 			o, ended := c.ending()
-			if !ended || o.auth != x.taken || logins > x.most || logins < min(x.most, 3) && !x.taken {
-				t.Errorf("%d logins, and it ended (%v) with %+v: wanted %d at most, and a refusal: %v", logins, ended, o, x.most, x.taken)
+			if !ended || o.auth || errors.Is(o.err, errMute) != x.taken || logins > x.most || logins < min(x.most, 3) && !x.taken {
+				t.Errorf("%d logins, and it ended (%v) with %+v: wanted %d at most, and a pause: %v", logins, ended, o, x.most, x.taken)
 			}
 			if !x.taken {
 				return

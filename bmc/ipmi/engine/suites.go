@@ -27,6 +27,19 @@ func (sh *shard) guesses(r *record) bool {
 	return who.Suite == 0 && who.Quirks&rmcp.QuirkSuite3 == 0 && !r.has(flagProven)
 }
 
+// inheritSuite lets a login that is new at its BMC begin with the suite that has worked for another.
+func (sh *shard) inheritSuite(r *record) {
+	if r.suite != 0 || !sh.guesses(r) {
+		return
+	}
+	for k := range r.siblings() {
+		if k.has(flagProven) && k.suite != 0 {
+			r.suite = k.suite
+			r.flags |= flagSkipped
+		}
+	}
+}
+
 // skipSuite goes on to the next suite after Open Session got no answer. If the greeting got none either, the BMC may
 // only have been away, and may know no other suite (FreeIPMI's list of bugs, LAN authentication 28: Intel M50CYP).
 func (sh *shard) skipSuite(r *record) {

@@ -34,6 +34,7 @@ type Handshake struct {
 	laterBMC    uint32 // the id in the last answer to a copy of Open Session, 0 = none
 	Undisturbed bool   // the previous message was answered at the first try: the network is good
 	Tag         byte   // of the message that awaits its answer
+	Tagged      bool   // the BMC repeats the tag, so its answers to copies can be told apart
 	asked       byte   // privilege level in the Open Session Request, 0 = the highest
 	hashed      byte   // role byte that the BMC makes its codes and keys with
 	Console     [16]byte
@@ -46,14 +47,13 @@ type Handshake struct {
 
 // Outcomes of a handshake message.
 var (
-	ErrIgnore     = errors.New("not the awaited message")                               // drop it, keep waiting
-	ErrSuite      = errors.New("cipher suite refused")                                  // try the next suite
-	ErrNoSlot     = bmc.ErrNoSlot                                                       // back off
-	ErrRestart    = errors.New("the BMC forgot the handshake")                          // begin again
-	ErrLogin      = bmc.ErrLogin                                                        // stop
-	errPassword   = fmt.Errorf("%w: ipmi_password is wrong (RAKP 2 check)", ErrLogin)   //
-	errKg         = fmt.Errorf("%w: ipmi_hex_kg_key is wrong (RAKP 4 check)", ErrLogin) //
-	ErrMute       = fmt.Errorf("%w: it answers Open Session, and nothing to RAKP 1, as some do when they do not know ipmi_username", ErrLogin)
+	ErrIgnore     = errors.New("not the awaited message")                                 // drop it, keep waiting
+	ErrSuite      = errors.New("cipher suite refused")                                    // try the next suite
+	ErrNoSlot     = bmc.ErrNoSlot                                                         // back off
+	ErrRestart    = errors.New("the BMC forgot the handshake")                            // begin again
+	ErrLogin      = bmc.ErrLogin                                                          // stop
+	errPassword   = fmt.Errorf("%w: ipmi_password is wrong (RAKP 2 check)", ErrLogin)     //
+	errKg         = fmt.Errorf("%w: ipmi_hex_kg_key is wrong (RAKP 4 check)", ErrLogin)   //
 	errSuiteLogin = fmt.Errorf("%w: %w", ErrLogin, ErrSuite)                              // try the next suite, if there is one, else stop
 	errShort      = errors.New("the BMC answered a handshake message with too few bytes") //
 )
@@ -150,6 +150,12 @@ func (h *Handshake) Begin(tag byte) {
 	h.Size = Plain(h.Packet[:], PayloadOpenRequest, p)
 }
 
+// Retag makes the message a copy with a tag of its own, so that an answer to an earlier one is ignored.
+func (h *Handshake) Retag() {
+	h.Tag = NextTag(h.Tag)
+	h.Packet[HeaderSize] = h.Tag
+}
+
 // message begins the next message in its place in Packet. All begin with the tag, one more byte and a session id.
 func (h *Handshake) message(second byte, id uint32) []byte {
 	return binary.LittleEndian.AppendUint32(append(h.Packet[HeaderSize:HeaderSize], h.Tag, second, 0, 0), id)
@@ -171,7 +177,7 @@ func (h *Handshake) Receive(kind byte, p []byte) (done *Session, err error) {
 	case p[1] != 0:
 		return nil, h.statusError(p[1])
 	}
-	h.Tag = NextTag(h.Tag)
+	h.Tag, h.Tagged = NextTag(h.Tag), p[0] != 0
 	switch h.Phase {
 	case PhaseOpen:
 		return nil, h.opened(p)

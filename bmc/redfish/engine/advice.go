@@ -13,6 +13,7 @@ import (
 	"strings"
 
 	"ferrite/bmc/redfish/http1"
+	"ferrite/bmc/redfish/resource"
 	"ferrite/internal/trust"
 	"ferrite/inventory/health"
 )
@@ -24,6 +25,8 @@ func causeOf(err error) health.Contact {
 	_, plain := errors.AsType[tls.RecordHeaderError](err)
 	_, unanswered := errors.AsType[*ConnectionError](err)
 	switch {
+	case resource.DemandOf(err) != "":
+		return health.DemandsPassword
 	case isInvalid && invalid.Reason == x509.Expired:
 		return health.ExpiredCertificate
 	case unverified, errors.Is(err, trust.ErrNone):

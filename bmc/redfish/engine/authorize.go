@@ -33,9 +33,6 @@ var errPassing = errors.New("the BMC has accepted the login, and rejects this re
 // authorized sends a request with the client's credential. A session that has ended costs one login and one repeat, which is safe
 // for commands too: the BMC did not act on what it rejected.
 func (c *Client) authorized(ctx context.Context, by Caller, x *exchange) (err error) {
-	if c.isTrial {
-		return c.sendInTrial(ctx, x)
-	}
 	for repeated := false; ; repeated = true {
 		cred := c.credential.Load()
 		if cred == nil || !cred.expires.IsZero() && time.Now().After(cred.expires) {
@@ -48,6 +45,9 @@ func (c *Client) authorized(ctx context.Context, by Caller, x *exchange) (err er
 		if err = c.send(ctx, by.priority, x); err == nil {
 			c.accepted(by.priority, cred)
 			return nil
+		}
+		if cred.demand != nil && x.permit == nil && resource.Status(err) == http.StatusForbidden { // some say why only at the login
+			return cred.demand
 		}
 		if !unauthorized(err) && (repeated || !c.forgotten(ctx, by.priority, cred, err)) {
 			return err

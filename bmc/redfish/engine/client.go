@@ -18,6 +18,7 @@ import (
 	"ferrite/bmc"
 	"ferrite/bmc/internal/controller"
 	"ferrite/bmc/redfish/resource"
+	"ferrite/inventory/health"
 )
 
 // Client talks to one BMC under one login.
@@ -29,9 +30,6 @@ type Client struct {
 	named     bool   // the BMC is given by a host name that we resolve
 	proxy     *proxy // nil = direct
 
-	isTrial bool   // see Try
-	secret  string // of a trial: the other password
-
 	users    int       // guarded by Engine.mu
 	released time.Time // likewise
 
@@ -41,6 +39,7 @@ type Client struct {
 	credential atomic.Pointer[credential]
 	refusal    atomic.Pointer[refusal]
 	loggedIn   atomic.Bool              // a login was sent at some time, so there may be a session
+	acceptedAt atomic.Int64             // Unix nanoseconds of the last accepted login; 0 = none
 	offer      atomic.Int32             // for the next TLS handshake
 	unread     atomic.Int32             // readings in a row that the BMC has answered badly
 	rescues    atomic.Int32             // sessions that were replaced because of them
@@ -88,7 +87,7 @@ func (c *Client) url(path string) string {
 
 // failure is the error of an answer with a bad status.
 func (c *Client) failure(x *exchange) *resource.Error {
-	return resource.NewErrorHiding(x.Method, c.url(x.Target), x.in.Status, x.in.Body, c.place.Password, c.secret)
+	return resource.NewErrorHiding(x.Method, c.url(x.Target), x.in.Status, x.in.Body, c.place.Password, x.secret)
 }
 
 // Request is one request to a BMC.
@@ -142,7 +141,7 @@ func (c *Client) perform(ctx context.Context, by Caller, x *exchange) (Response,
 	defer c.End(by)
 
 	path := x.Target
-	x.partial = by.partialUse()
+	x.partial, x.secret = by.partialUse(), by.Secret
 	if x.permit != nil {
 		x.pin = by.Pin
 	}
@@ -175,7 +174,7 @@ func (c *Client) perform(ctx context.Context, by Caller, x *exchange) (Response,
 func Describe(err error) bmc.Error {
 	b := bmc.Error{By: "Redfish", Err: err, Cause: causeOf(err)}
 	if e, ok := errors.AsType[*loginError](err); ok {
-		b.Auth, b.Unasked, b.Refused = e.refusal != nil, e.unasked, e.refusal
+		b.Auth, b.Unasked, b.Refused, b.Cause = e.refusal != nil, e.unasked, e.refusal, health.RefusesLogin
 	} else if e, ok := errors.AsType[*ConnectionError](err); ok {
 		b.Unknown, b.Later = e.sent, e.sent || e.connected
 	} else if errors.Is(err, errPassing) {

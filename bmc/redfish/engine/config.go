@@ -98,6 +98,7 @@ type Caller struct {
 	System  string        // tells the machine from others behind its BMC; "" = it is the only one
 	Restart bool          // the BMC may be restarting, and refuses good logins meanwhile
 	Refused *node.Refusal // from the node's record
+	Secret  string        // a further password, which no error may quote
 	Budget  *int          // bytes of answers that the caller still accepts; nil = no bound
 	Until   time.Time     // ends the search for the system; zero = the context does
 	Pin     *Pin          // nil = the requests may go to any machine
@@ -111,6 +112,7 @@ type Caller struct {
 	reading  bool   // of the sweep
 	share    *share // see InMemory; nil = the answers are not charged
 	keeps    bool   // the answers are pages, which stay in memory together
+	anew     bool   // see LogIn
 }
 
 // InBackground returns the caller for work that nobody waits for, which is paced like the sweep's readings.

@@ -25,7 +25,8 @@ const (
 // service is what the engine keeps of a service root.
 type service struct {
 	systems, sessions, vendor string
-	selects                   bool // $select is supported
+	accounts                  string // the account service
+	selects                   bool   // $select is supported
 }
 
 // discover reads the service root once, without credentials.
@@ -40,6 +41,7 @@ func (c *Client) discover(ctx context.Context, prio priority) (*service, error) 
 	s := &service{
 		systems: cmp.Or(root.Link("Systems"), c.place.Root+"Systems"), sessions: root.Link("Links", "Sessions"),
 		selects: root.Bool("ProtocolFeaturesSupported", "SelectQuery"), vendor: resource.Clip(root.Text("Vendor")),
+		accounts: cmp.Or(root.Link("AccountService"), c.place.Root+"AccountService"),
 	}
 	if s.sessions == "" && root.Has("SessionService") {
 		s.sessions = c.place.Root + "SessionService/Sessions"
@@ -50,6 +52,9 @@ func (c *Client) discover(ctx context.Context, prio priority) (*service, error) 
 
 // Vendor returns the Vendor of the service root. It may be called once a request has succeeded.
 func (c *Client) Vendor() string { return c.service.Load().vendor }
+
+// AccountService returns the path of that service. It may be called once a request has been answered.
+func (c *Client) AccountService() string { return c.service.Load().accounts }
 
 // Get reads a resource. Its @odata.id is set to the path that was read, and its @odata.etag to the ETag header if there is one.
 func (c *Client) Get(ctx context.Context, by Caller, path string) (resource.Object, error) {

@@ -62,6 +62,7 @@ type host struct {
 	slow    atomic.Bool // see SlowControllers
 	login   semaphore   // one login or logout at a time, so that refusals are counted exactly
 	upload  semaphore   // one upload at a time; nil until the first, guarded by Engine.mu
+	basic   bool        // the last accepted login was Basic; guarded by login
 	haste   haste
 	clients []*Client
 }

@@ -55,6 +55,7 @@ type exchange struct {
 	upload *stream    // nil = the body is in Request
 	pin    *Pin       // of a command
 	conn   *conn      // that has carried it last
+	secret string     // see Caller.Secret
 	limit  int
 	out    []byte
 	in     http1.Reader
@@ -75,7 +76,7 @@ func newExchange(method, path string) *exchange {
 func (x *exchange) free() {
 	if cap(x.in.Body) <= maxPooled {
 		x.Request, x.permit, x.upload = http1.Request{}, nil, nil
-		x.pin, x.conn, x.in.Fits = nil, nil, nil
+		x.pin, x.conn, x.in.Fits, x.secret = nil, nil, nil, ""
 		x.partial = partialUse{}
 		x.queued = controller.Request{}
 		exchanges.Put(x)

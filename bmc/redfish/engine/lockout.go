@@ -68,18 +68,30 @@ func (c *Client) countRefusal(by Caller, cause error, kind lockout.Kind) *refusa
 	return r
 }
 
-func (c *Client) nextTry(r *refusal) time.Time { return r.At.Add(c.policy().Pause(r.Times, r.kind)) }
+func (c *Client) nextTry(r *refusal) time.Time {
+	return r.At.Add(c.policy().PauseAfter(r.Refusal, r.kind))
+}
 
 func (c *Client) refusalError(r *refusal, unasked bool) error {
 	err := fmt.Errorf("%w. It is tried again at %s, or at once for a power command or a changed login", r.cause, c.nextTry(r).UTC().Format(time.TimeOnly+"Z"))
 	return &loginError{err, r.Refusal, unasked}
 }
 
-// mayConnect returns why the client's own refusals forbid a try now. The node's record counts until this process has its own result.
-func (c *Client) mayConnect(by Caller) error {
-	if by.Refused != nil && !c.loggedIn.Load() {
-		c.refusal.CompareAndSwap(nil, &refusal{Refusal: by.Refused, cause: errRecorded})
+// remember adopts the count in a node's record, unless this login was accepted or refused later.
+func (c *Client) remember(known *node.Refusal) {
+	if known == nil {
+		return
 	}
+	own, accepted := c.refusal.Load(), c.acceptedAt.Load()
+	acceptedLater := accepted != 0 && (accepted >= known.At.UnixNano() || known.At.After(time.Now())) // another conductor's clock may be ahead
+	if !acceptedLater && (own == nil || known.At.After(own.At)) {
+		c.refusal.CompareAndSwap(own, &refusal{Refusal: known, cause: errRecorded})
+	}
+}
+
+// mayConnect returns why the account's refusals forbid a try now.
+func (c *Client) mayConnect(by Caller) error {
+	c.remember(by.Refused)
 	r := c.refusal.Load()
 	if r == nil || time.Now().After(c.nextTry(r)) {
 		return nil
@@ -95,7 +107,7 @@ func (c *Client) mayConnect(by Caller) error {
 
 // mayLogin also counts the refusals of the BMC's other logins that are in use. The caller holds host.login.
 func (c *Client) mayLogin(by Caller) error {
-	if err := c.mayConnect(by); err != nil || by.Request != nil || c.auth.accepted {
+	if err := c.mayConnect(by); err != nil || by.Request != nil || c.acceptedAt.Load() != 0 {
 		return err
 	}
 	recent, others := c.recentRefusals()
@@ -111,7 +123,7 @@ func (c *Client) recentRefusals() (recent lockout.Budget, others bool) {
 	defer c.e.mu.Unlock()
 	for _, o := range c.host.clients {
 		for _, r := range []*refusal{o.refusal.Load(), o.sideRefusal.Load()} {
-			if r != nil && o.users > 0 && time.Since(r.At) < lockout.Window {
+			if r != nil && o.users > 0 && time.Since(r.At) < node.RefusalWindow {
 				recent.Merge(r.budget())
 				others = others || o != c
 			}

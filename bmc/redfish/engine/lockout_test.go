@@ -10,7 +10,6 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"ferrite/bmc"
-	"ferrite/internal/shared/lockout"
 	"ferrite/node"
 )
 
@@ -56,7 +55,7 @@ func TestAUsersRequestGetsOneTry(t *testing.T) {
 	require.True(t, tried(t, b, c, Caller{Request: 2, Query: true}))
 	require.False(t, tried(t, b, c, Caller{Request: 3, Query: true}), "a query after two refusals")
 	require.True(t, tried(t, b, c, Caller{Request: 4}), "a command")
-	age(c, lockout.Window)
+	age(c, node.RefusalWindow)
 	require.True(t, tried(t, b, c, Caller{Request: 5, Query: true}), "a query an hour later")
 }
 
@@ -81,7 +80,7 @@ func TestTheLoginsOfOneBMCShareTheirRefusals(t *testing.T) {
 	b.forgetSessions()
 	require.NoError(t, get(t, proven, Caller{}), "others cannot suspend a login that has worked (A6)")
 
-	age(first, lockout.Window)
+	age(first, node.RefusalWindow)
 	require.True(t, tried(t, b, third, Caller{}), "one of the two refusals is old")
 	fourth := e.Open(b.place("d"))
 	require.False(t, tried(t, b, fourth, Caller{}))

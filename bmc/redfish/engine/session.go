@@ -24,6 +24,7 @@ const (
 	shortSession = 10 * time.Minute // a session that ends sooner is short
 	maxShort     = 2                // short sessions in a row after which auth type auto uses Basic
 	basicFor     = 6 * time.Hour    // how long auth type auto stays with Basic before it tries a session again
+	demandFor    = time.Minute      // how long Basic stands in for a login that was answered with a demand
 )
 
 var errNoToken = errors.New("the BMC answered the login without a usable X-Auth-Token")
@@ -34,6 +35,7 @@ type credential struct {
 	token   bool // of a session; else Basic
 	session sessionRecord
 	expires time.Time // zero = never
+	demand  error     // for a new password, from the answer to the login; nil = none
 
 	worked atomic.Bool  // a request has succeeded with it
 	called atomic.Int64 // Basic only: Unix nanoseconds of the last success of a request other than a reading
@@ -41,11 +43,27 @@ type credential struct {
 
 // authState is what earlier logins have shown.
 type authState struct {
-	accepted   bool // the login has worked in this process
 	basicWorks bool // the last accepted login was Basic
 	short      int  // short sessions in a row
 	futile     int  // sessions that were replaced since one has worked
 	renewedFor any  // Caller.Request for which a session that never worked was last replaced
+}
+
+// LogIn ends the session, and logs in anew in the way that the BMC has last accepted. It returns the login's demand for a new password too.
+func (c *Client) LogIn(ctx context.Context, by Caller) error {
+	if err := c.awaitLogin(ctx, by); err != nil {
+		return err
+	}
+	c.logout(ctx, by.priority)
+	c.host.login.release()
+
+	by.anew = true
+	cred, err := c.login(ctx, by, c.credential.Load())
+	if err != nil {
+		return err
+	}
+	c.refusal.Store(nil)
+	return cred.demand
 }
 
 // login returns a credential other than stale.
@@ -80,13 +98,18 @@ func (c *Client) login(ctx context.Context, by Caller, stale *credential) (*cred
 	if c.loggedIn.Store(true); c.e.closing.Load() {
 		return nil, errClosed
 	}
-	cred, err := c.authenticate(ctx, by.priority, svc)
+	cred, err := c.authenticate(ctx, by, svc)
+	if resource.DemandOf(err) != "" { // Basic serves the change
+		cred = c.basic()
+		cred.demand, cred.expires, err = err, time.Now().Add(demandFor), nil
+	}
 	if refused(err) {
 		return nil, c.refuse(by, err, lockout.Ordinary)
 	} else if err != nil {
 		return nil, failedLogin{err}
 	}
-	c.auth.accepted, c.auth.basicWorks = true, !cred.token
+	c.auth.basicWorks, c.host.basic = !cred.token, !cred.token && cred.demand == nil
+	c.acceptedAt.Store(time.Now().UnixNano())
 	c.deleteLeftovers(ctx, by.priority, cred)
 	c.credential.Store(cred)
 	return cred, nil
@@ -113,9 +136,14 @@ func refused(err error) bool {
 
 // authenticate chooses between a session and Basic. After a refused session, auth type auto keeps Basic for the next try: at once it
 // would be the second of the three failures that lock an account.
-func (c *Client) authenticate(ctx context.Context, prio priority, svc *service) (*credential, error) {
-	auto, r := c.place.Auth == AuthAuto, c.refusal.Load()
-	if c.place.Auth == AuthBasic || auto && (c.place.User == "" || svc.sessions == "" || c.auth.short >= maxShort || r != nil && r.Times%2 == 1) {
+func (c *Client) authenticate(ctx context.Context, by Caller, svc *service) (*credential, error) {
+	auto, prio, r := c.place.Auth == AuthAuto, by.priority, c.refusal.Load()
+	prefersBasic := r != nil && r.OfStored() && r.Times%2 == 1
+	if by.anew {
+		prefersBasic = c.host.basic
+	}
+	lacksSessions := c.place.User == "" || svc.sessions == "" || c.auth.short >= maxShort
+	if c.place.Auth == AuthBasic || auto && (lacksSessions || prefersBasic) {
 		c.auth.short = 0
 		return c.tryBasic(ctx, prio, svc)
 	}
@@ -124,7 +152,8 @@ func (c *Client) authenticate(ctx context.Context, prio priority, svc *service) 
 		cred, err = c.openSession(ctx, prio, svc)
 	}
 	answered := resource.Status(err) != 0 && !resource.Mentions(err, "SYS518") || errors.Is(err, errNoToken)
-	if auto && answered && (!refused(err) || c.auth.basicWorks) {
+	mayTryBasic := !refused(err) || c.auth.basicWorks && !by.anew
+	if auto && answered && mayTryBasic && resource.DemandOf(err) == "" {
 		return c.tryBasic(ctx, prio, svc)
 	}
 	return cred, err
@@ -170,7 +199,11 @@ func (c *Client) openSession(ctx context.Context, prio priority, svc *service) (
 		Mark: sessionMark(o), Opened: time.Now(),
 	}
 	c.e.journal.opened(s)
-	return &credential{header: "X-Auth-Token: " + token, token: true, session: s}, nil
+	cred := &credential{header: "X-Auth-Token: " + token, token: true, session: s}
+	if o.Has(resource.ExtendedInfo) && resource.DemandOf(c.failure(x)) != "" {
+		cred.demand = c.failure(x)
+	}
+	return cred, nil
 }
 
 // sessionMark tells a session from a later one at the same path, as far as the BMC offers the means.

@@ -47,7 +47,7 @@ func (c comparison) of(uuid string) finding {
 	switch own := c.here[uuid].Contact; {
 	case own == health.Answers:
 		return reached
-	case !own.Failed(), own == health.BadAnswer:
+	case !own.Failed(), own == health.BadAnswer, own == health.DemandsPassword:
 		return unasked
 	case steady:
 		return missed
@@ -70,7 +70,7 @@ func (c comparison) having(f finding, nodes []string) []string {
 	return slices.DeleteFunc(slices.Clone(nodes), func(uuid string) bool { return c.of(uuid) != f })
 }
 
-// refusals says by node when its login was refused in a comparison, which its record does not show.
+// refusals says by node when its login was refused in a comparison, which its record may not show yet.
 type refusals map[string]time.Time
 
 // note enters the refusals among some readings, and returns those of the nodes that may still be tried.

@@ -68,6 +68,7 @@ func TestNobodyRepeatsALoginThatAPeerWasRefused(t *testing.T) {
 		changed := s.nodesOf("c1")[0]
 		s.pass(10*time.Minute, func(_, uuid string) bool { return uuid == changed })
 		assert.Equal(t, 1, locked(s, func() int { return tries }))
+		assert.Equal(t, []string{changed}, locked(s, func() []string { return s.counted }))
 		assert.Equal(t, outcome{failed: 1}, s.outcome())
 	})
 }

@@ -33,6 +33,7 @@ type site struct {
 	silent  map[string][]string        // by conductor
 	failed  map[string]bool            // the nodes that went into maintenance
 	missed  map[string]map[string]bool // what each conductor has told its sweep
+	counted []string                   // the nodes whose refusals were stored
 	moves   int
 	pings   int
 }
@@ -85,10 +86,11 @@ func (s *site) config(i int, name string) Config {
 			}
 			return health.Untried
 		},
-		Owned:  func() int { return s.inSync(name) },
-		Needed: func() bool { return false },
-		Name:   strings.ToUpper,
-		Missed: func(nodes map[string]bool) { s.change(func() { s.missed[name] = nodes }) },
+		Owned:   func() int { return s.inSync(name) },
+		Needed:  func() bool { return false },
+		Name:    strings.ToUpper,
+		Refused: func(uuid string) { s.change(func() { s.counted = append(s.counted, uuid) }) },
+		Missed:  func(nodes map[string]bool) { s.change(func() { s.missed[name] = nodes }) },
 	}
 }
 

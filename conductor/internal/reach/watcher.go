@@ -33,6 +33,7 @@ type Config struct {
 	Needed  func() bool                      // some node's drivers are only here
 	Name    func(uuid string) string         // of a node
 	Missed  func(nodes map[string]bool)      // is called each second with the nodes that fail only here
+	Refused func(uuid string)                // counts a login that was refused in a comparison (S28)
 	Logger  *slog.Logger
 }
 
@@ -111,7 +112,13 @@ func (w *Watcher) round(ctx context.Context, cfg *Config, refused refusals) {
 	for _, t := range trials {
 		nodes = append(nodes, t.asked...)
 	}
+	began := time.Now()
 	result := cfg.compare(ctx, nodes, refused)
+	for uuid, at := range refused {
+		if !at.Before(began) {
+			cfg.Refused(uuid)
+		}
+	}
 
 	w.mu.Lock()
 	defer w.mu.Unlock()

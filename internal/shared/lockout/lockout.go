@@ -11,13 +11,6 @@ import (
 	"ferrite/node"
 )
 
-// Many BMCs lock an account at the third refused login. The limit holds across all logins to one BMC, because it may count the
-// failures of all users together, or by source address.
-const (
-	MaxRefusals = 2
-	Window      = time.Hour
-)
-
 // Kind is what a driver knows about the reason for a refusal.
 type Kind int
 
@@ -34,15 +27,23 @@ type Policy struct{ BackOff, Rest time.Duration }
 // Pause returns how long a login is left alone after so many refusals in a row.
 func (p Policy) Pause(times int, kind Kind) time.Duration {
 	switch {
-	case times >= MaxRefusals && kind == Restarting: // Hours would outlast the update that is waited for.
+	case times >= node.MaxRefusals && kind == Restarting: // Hours would outlast the update that is waited for.
 		return bmc.Backoff(p.BackOff, p.Rest, times-1)
-	case times >= MaxRefusals:
+	case times >= node.MaxRefusals:
 		return p.Rest
 	case kind != Ordinary:
 		return p.BackOff / 10
 	default:
 		return p.BackOff
 	}
+}
+
+// PauseAfter is Pause for a count that may come from a node's record, where a changed login or a trial has made it shorter.
+func (p Policy) PauseAfter(r *node.Refusal, kind Kind) time.Duration {
+	if r.Until.IsZero() {
+		return p.Pause(r.Times, kind)
+	}
+	return min(p.Pause(r.Times, kind), r.Until.Sub(r.At))
 }
 
 // Refuse returns the record of a refusal that follows last, which is nil for the first one.
@@ -54,13 +55,14 @@ func (p Policy) Refuse(last *node.Refusal, now time.Time, kind Kind) *node.Refus
 	return &node.Refusal{At: now.UTC(), Times: times, Until: now.UTC().Add(p.Pause(times, kind))}
 }
 
-// Budget holds the times at which the latest refusals leave the Window, oldest first, in nanoseconds of its user's clock.
-type Budget [MaxRefusals]int64
+// Budget holds the times at which the latest refusals leave node.RefusalWindow, oldest first, in nanoseconds of its user's clock.
+// It holds across all logins to one BMC, because that may count the failures of all users together, or by source address.
+type Budget [node.MaxRefusals]int64
 
 // Spend counts n refusals at one time.
 func (b *Budget) Spend(at int64, n int) {
-	for range min(n, MaxRefusals) {
-		*b = Budget{b[1], at + int64(Window)}
+	for range min(n, node.MaxRefusals) {
+		*b = Budget{b[1], at + int64(node.RefusalWindow)}
 	}
 }
 

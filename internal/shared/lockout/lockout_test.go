@@ -33,20 +33,20 @@ func TestTwoRefusalsWithinTheWindowSpendTheBudget(t *testing.T) {
 	require.False(t, own.Spent(30))
 	for _, pair := range [][2]Budget{{own, sibling}, {sibling, own}} {
 		pair[0].Merge(pair[1])
-		require.True(t, pair[0].Spent(int64(Window)+9))
-		require.False(t, pair[0].Spent(int64(Window)+10), "the older one has left the window")
+		require.True(t, pair[0].Spent(int64(node.RefusalWindow)+9))
+		require.False(t, pair[0].Spent(int64(node.RefusalWindow)+10), "the older one has left the window")
 	}
 	own.Spend(50, 7)
-	require.True(t, own.Spent(int64(Window)+49))
+	require.True(t, own.Spent(int64(node.RefusalWindow)+49))
 }
 
 func TestEachRequestOfAUserGetsOneTry(t *testing.T) {
 	var fresh, spent Budget
-	spent.Spend(0, MaxRefusals)
+	spent.Spend(0, node.MaxRefusals)
 	require.False(t, fresh.MayRetry(1, nil, "a", false), "the conductor's own work")
 	require.False(t, fresh.MayRetry(1, "a", "a", false), "the request that was refused")
 	require.True(t, fresh.MayRetry(1, "b", "a", true))
 	require.True(t, spent.MayRetry(1, "b", "a", false), "a command")
 	require.False(t, spent.MayRetry(1, "b", "a", true), "a script that polls")
-	require.True(t, spent.MayRetry(int64(Window), "b", "a", true))
+	require.True(t, spent.MayRetry(int64(node.RefusalWindow), "b", "a", true))
 }

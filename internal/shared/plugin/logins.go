@@ -11,6 +11,7 @@ import (
 
 	"ferrite/bmc"
 	"ferrite/internal/shared/lockout"
+	"ferrite/inventory/health"
 	"ferrite/node"
 )
 
@@ -105,7 +106,7 @@ func (all *logins) forbid(q request) *bmc.Error {
 		device.Merge(all.known[other].budget())
 	}
 	if device.Spent(now.UnixNano()) {
-		return &bmc.Error{Err: errOtherLogins, Unasked: true}
+		return &bmc.Error{Err: errOtherLogins, Unasked: true, Cause: health.RefusesLogin}
 	}
 	return nil
 }

@@ -5,7 +5,7 @@
 //
 // # Usage
 //
-// After State.Begin, the owner commits the state, carries out its Action, and gives the Answer to State.After, until that returns
+// After State.Begin, the owner commits the state, carries out its Action, and gives the Outcome to State.After, until that returns
 // another Verdict than GoOn. The stored password stays until the new one is proven.
 //
 //	Phase  Logs in with  If accepted                                              If refused
@@ -15,16 +15,12 @@
 //
 // Six rules hold:
 //
-//  1. It begins in send, or in prove if the node has a refused login or already stores this password.
-//  2. Each login is committed as refused before it is tried. Acceptance clears the count, and an unsent login is taken back.
-//     At two within an hour, the operation fails, and no other begins.
+//  1. It begins in send, or in prove if the stored password was refused last.
+//  2. A refusal adds to the account's count, and an accepted login clears it. No login is tried while the count is spent (S28).
 //  3. A pause separates the logins, except before the first of wait.
-//  4. A takeover, or a login without an answer, repeats the phase.
-//  5. Nothing else logs in meanwhile: see node.Node.LoginsReserved.
-//  6. No other node has the same BMC host: package rules checks that.
-//
-// The change comes with a login of its own, right after the same password was accepted. It is counted only afterwards, so that
-// a takeover finds two tries left, one for each password. If an earlier change may still take effect, it is counted first like any other.
+//  4. A login without an answer repeats the phase, and counts for nothing. A change without an answer is sent again in wait.
+//  5. A login that a takeover has cut off counts as refused, because its answer may have come.
+//  6. Nothing else logs in meanwhile, and no other node has the same BMC host: packages actors and rules see to that.
 //
 // # Concurrency and failure
 //

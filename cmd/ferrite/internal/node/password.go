@@ -36,7 +36,7 @@ has accepted a login with it. No machine is switched. Other tools that use this 
 prints the passwords for them. To rotate, run it with a new key. After any failure, repeat it.
 
 Begin with one machine of each model, because a BMC that garbles its password loses it. Up to 1,000 nodes are under way at
-once, and no further one starts after a BMC has accepted neither password.` + batch.PaceHelp,
+once, and no further one starts after a BMC has refused both passwords.` + batch.PaceHelp,
 		Example: "  ferrite cluster key > 2027a.key\n" +
 			"  ferrite node bmc-password r07n01 --key-file 2027a.key\n" +
 			"  ferrite node bmc-password 'r07n[01-40]' --key-file 2027a.key",
@@ -67,7 +67,7 @@ once, and no further one starts after a BMC has accepted neither password.` + ba
 	return c
 }
 
-// unprovenAmong returns the nodes whose BMCs have accepted neither password after an earlier change, by their names and UUIDs.
+// unprovenAmong returns the nodes whose BMCs have refused both passwords after an earlier change, by their names and UUIDs.
 func unprovenAmong(ctx context.Context, a *cmdutil.API, targets []string) (map[string]bool, error) {
 	api, err := a.Client(client.WithExtensions())
 	if err != nil {
@@ -123,7 +123,7 @@ func changePassword(ctx context.Context, m *batch.Runner, api *client.Client, ke
 	case err == nil && last.DriverInternalInfo[node.PasswordSetAtKey] == n.DriverInternalInfo[node.PasswordSetAtKey]:
 		return "confirmed", nil
 	case err != nil && isUnproven(last):
-		m.Stop("not asked: another BMC has accepted neither password after its change. Check that one, or leave out its model")
+		m.Stop("not asked: another BMC has refused both passwords after its change. Check that one, or leave out its model")
 	}
 	return "changed", err
 }
