@@ -76,6 +76,20 @@ func (p passwordTrial) store(status int, password string) {
 	p.want(status, "PATCH", "nodes/"+p.name, fmt.Sprintf(`[{"op":"add","path":"/driver_info/%s","value":%q}]`, p.field, password))
 }
 
+// fallsSilentAfterTheChange ends with a BMC that is back, and has the new password.
+func (p passwordTrial) fallsSilentAfterTheChange() {
+	p.put(202)
+	for p.bmc.Account().Changes == 0 {
+		time.Sleep(time.Second)
+	}
+	p.bmc.SetDead(true)
+	p.fails(node.PasswordFailed, "has not answered")
+	assert.NotContains(p.t, p.want(200, "GET", "nodes/"+p.name, ""), newPassword)
+
+	p.bmc.SetDead(false)
+	p.bmc.RestartController()
+}
+
 func (p passwordTrial) setFault(f sim.PasswordFault) { require.NoError(p.t, p.bmc.SetPasswordFault(f)) }
 
 var passwordCases = map[string]func(p passwordTrial){
@@ -123,16 +137,7 @@ var passwordCases = map[string]func(p passwordTrial){
 		p.succeeds()
 	},
 	"is silent after the change": func(p passwordTrial) {
-		p.put(202)
-		for p.bmc.Account().Changes == 0 {
-			time.Sleep(time.Second)
-		}
-		p.bmc.SetDead(true)
-		p.fails(node.PasswordFailed, "has not answered")
-		assert.NotContains(p.t, p.want(200, "GET", "nodes/"+p.name, ""), newPassword)
-
-		p.bmc.SetDead(false)
-		p.bmc.RestartController()
+		p.fallsSilentAfterTheChange()
 		time.Sleep(10 * time.Minute)
 		assert.Equal(p.t, newPassword, p.record(p.name).DriverInfo[p.field], p.name)
 		p.staysInSync()
@@ -247,6 +252,16 @@ func TestAChangeCountsTheRefusalOfAVerification(t *testing.T) { // S28
 			p.store(200, "not the sheet's")
 			p.succeeds()
 		}
+	})
+}
+
+func TestARefusedVerificationLeadsToTheKeptPassword(t *testing.T) { // S26
+	withPasswordRig(t, nil, func(r *guardRig) {
+		p := enrolled(r, 0, "ipmi", nil)
+		p.fallsSilentAfterTheChange()
+		p.verify("enroll")
+		time.Sleep(2 * time.Minute)
+		p.verify("manageable")
 	})
 }
 

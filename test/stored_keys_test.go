@@ -22,7 +22,7 @@ import (
 // keyLives says of each key of driver_internal_info whether clients see its value, and what a restore does with it (L6).
 var keyLives = map[[2]string]string{
 	{"shown", "kept"}: `agent_last_heartbeat agent_url agent_verify_ca agent_version allocated_ipmi_terminal_port
-		bmc_login_change bmc_login_key bmc_login_set_at
+		bmc_login_change bmc_login_key bmc_login_set_at bmc_unproven_key
 		auto_discovered bmc_login_newer_than_file automatic_lessee automatic_lessee_instance bmc_updated_at cinder_attachments
 		claimed_media console_session deploy_boot_mode deployment_id detected_deploy_interface displaced_media
 		enrolled_in_use firmware_write_wait former_network_data glance_images hardware_manager_version
@@ -31,7 +31,7 @@ var keyLives = map[[2]string]string{
 		redfish_instance_secure_boot released_from_use resolved_image restored_at service_left_ramdisk soft_reboot_at
 		stale_firmware_tasks volume_instance volumes_deployed volumes_instance_uuid indicators virtual_media`,
 
-	{"masked", "kept"}: `agent_secret_token boot_url_secret ferrite_secret_boots secret_request_digests`,
+	{"masked", "kept"}: `agent_secret_token bmc_unproven_password boot_url_secret ferrite_secret_boots secret_request_digests`,
 
 	{"shown", "forgotten"}: `dhcp_boot_servers`,
 }

@@ -72,8 +72,6 @@ func (r *rig) changesPassword() {
 
 	r.n.DriverInfo["redfish_password"] = newPassword
 	assert.NoError(t, poll(r.handle()).err)
-	time.Sleep(5 * time.Minute)
-	assert.LessOrEqual(t, r.bmc.Stats().Sessions, 1, "the old password's session has ended")
 }
 
 func TestAPasswordIsChanged(t *testing.T) {
@@ -87,6 +85,8 @@ func TestAPasswordIsChanged(t *testing.T) {
 						r.host.SetForcedChange(forced)
 						r.changesPassword()
 						assert.Equal(t, 1, r.bmc.Stats().Mutations)
+						time.Sleep(2 * r.cfg.Linger)
+						assert.LessOrEqual(t, r.bmc.Stats().Sessions, 1, "the old password's session has ended")
 					})
 				})
 			}
@@ -169,7 +169,7 @@ func TestAFailedChangeSaysHowFarItHasCome(t *testing.T) {
 				r.host.SetDead(false)
 				ok(t, r.host.SetPasswordFault(""))
 				assert.Equal(t, c.account, r.host.Account())
-				time.Sleep(5 * time.Minute)
+				time.Sleep(2 * r.cfg.Linger)
 				assert.Zero(t, r.bmc.Stats().Sessions)
 			})
 		})

@@ -182,7 +182,8 @@ func (e *entry) expect(n *node.Node, mode uint32, policy *node.Policy) {
 		power |= owedBit
 	}
 
-	if n.TriesKeptPassword() {
+	awaitsVerification := n.ProvisionState == node.Enroll && !n.Maintenance && policy.Off(n, "power") == ""
+	if n.TriesKeptPassword() && (mode != modeSkip || awaitsVerification) {
 		power |= provesBit
 	} else if mode == modeSync && !e.net.host.Load().addressChanged() {
 		switch from, needed := rules.NeedsMatch(policy, n, e.s.cfg.Shared(n)); {

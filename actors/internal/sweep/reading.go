@@ -46,18 +46,18 @@ var errNoHandle = errors.New("driver_info cannot be used: see validate")
 
 // poll begins a reading unless the node takes none now, and reports whether it did.
 func (e *entry) poll(extra bool) bool {
+	if e.want.power.Load()&provesBit != 0 {
+		e.pace.hinted.Store(false)
+		e.seen.failure.Store(uint32(health.RefusesLogin))
+		e.report(node.ProvePassword{})
+		return false
+	}
 	if skip := e.mode() == modeSkip; skip || e.want.virtual.Load() {
 		e.pace.hinted.Store(false)
 		e.identifyUnread()
 		if power := e.expectedPower(); !skip && power&cleanBit == 0 {
 			e.report(node.SyncSample{Rev: node.Rev(e.want.rev.Load()), State: powerStates[power]})
 		}
-		return false
-	}
-	if e.want.power.Load()&provesBit != 0 {
-		e.pace.hinted.Store(false)
-		e.seen.failure.Store(uint32(health.RefusesLogin))
-		e.report(node.ProvePassword{})
 		return false
 	}
 	r := &e.reading
