@@ -191,6 +191,7 @@ func (a *nodeActor) work(c actor.Context) {
 		a.queue = nil
 	}
 	a.tendStartup()
+	a.tendPassword()
 	a.tendLine()
 	a.restoreAfterClaim(c)
 	a.watchTask()

@@ -8,6 +8,7 @@ import (
 	"slices"
 
 	"ferrite/node"
+	"ferrite/node/rules"
 )
 
 // giveWay lets the node's actor cancel a wait of the open operation, until stop is called.
@@ -29,6 +30,18 @@ func (a *nodeActor) tendStartup() {
 	switches := a.n != nil && a.n.Intent != nil && a.n.Intent.IsPowerAction()
 	if switches && slices.ContainsFunc(a.requests.parked, a.overrules) {
 		a.f.endWait(a.n)
+	}
+}
+
+// tendPassword ends the wait for a new password when a power-off waits.
+func (a *nodeActor) tendPassword() {
+	switchesOff := func(q *call) bool {
+		m, ok := q.msg.(node.SetPower)
+		return ok && m.Target.Final() == node.PowerOff
+	}
+	mayYield := a.n != nil && a.commit == nil && a.n.Quarantined == "" && rules.PasswordMayYield(a.n)
+	if mayYield && slices.ContainsFunc(a.requests.parked, switchesOff) {
+		a.f.post(a.uuid, a.seat, &outcome{msg: node.YieldPassword{}})
 	}
 }
 

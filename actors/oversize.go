@@ -57,7 +57,7 @@ func (p *pending) mayGoBare() bool {
 	switch m := p.c.msg.(type) {
 	case node.DeleteNode, node.UpdateNode, node.Release, node.Deallocate, node.ParentDeleted: // the update only removes fields
 		return true
-	case node.Lookup, node.Heartbeat, node.BootProgress, node.ContinueInspection, node.TaskSeen, node.LoginRefused, node.ProvePassword:
+	case node.Lookup, node.Heartbeat, node.BootProgress, node.ContinueInspection, node.TaskSeen, node.LoginRefused, node.ProvePassword, node.YieldPassword:
 		return true
 	case node.SetProvision:
 		return m.Ends()

@@ -320,6 +320,9 @@ type Console interface {
 // ErrLogin says that a BMC refused user, password or privilege level.
 var ErrLogin = errors.New("the BMC refused the login")
 
+// ErrNewPassword says that a reading was not sent, because its password may have been replaced since it began (S26).
+var ErrNewPassword = errors.New("the BMC's password was being changed")
+
 // ErrNoSlot says that a BMC's session table is full, so that it cannot be logged in to.
 var ErrNoSlot = errors.New("the BMC has no free session slot")
 

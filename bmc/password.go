@@ -16,6 +16,7 @@ type Password interface {
 	// health.DemandsPassword.
 	LogIn(ctx context.Context, n *node.Node) error
 	// SetPassword sends the change, unless the BMC shows another machine than the node's. nil says that the BMC has agreed.
-	// Only LogIn proves the change: a BMC may ignore, delay or misreport it.
+	// Only LogIn proves the change: a BMC may ignore, delay or misreport it. Until that has accepted the old password again, or for some
+	// minutes, readings with it fail with ErrNewPassword.
 	SetPassword(ctx context.Context, n *node.Node, password string, p Permit) error
 }

@@ -76,18 +76,31 @@ func (p passwordTrial) store(status int, password string) {
 	p.want(status, "PATCH", "nodes/"+p.name, fmt.Sprintf(`[{"op":"add","path":"/driver_info/%s","value":%q}]`, p.field, password))
 }
 
-// fallsSilentAfterTheChange ends with a BMC that is back, and has the new password.
-func (p passwordTrial) fallsSilentAfterTheChange() {
+func (p passwordTrial) dropSessions() {
+	p.bmc.Reset()
+	for i := range p.bmcs.Config().BMCs {
+		if p.bmcs.BMC(i) == p.bmc {
+			p.redfish.BMC(i).ForgetSessions("")
+		}
+	}
+}
+
+func (p passwordTrial) awaitChange() {
 	p.put(202)
 	for p.bmc.Account().Changes == 0 {
 		time.Sleep(time.Second)
 	}
+}
+
+// fallsSilentAfterTheChange ends with a BMC that is back, and has the new password.
+func (p passwordTrial) fallsSilentAfterTheChange() {
+	p.awaitChange()
 	p.bmc.SetDead(true)
 	p.fails(node.PasswordFailed, "has not answered")
 	assert.NotContains(p.t, p.want(200, "GET", "nodes/"+p.name, ""), newPassword)
 
 	p.bmc.SetDead(false)
-	p.bmc.RestartController()
+	p.dropSessions()
 }
 
 func (p passwordTrial) setFault(f sim.PasswordFault) { require.NoError(p.t, p.bmc.SetPasswordFault(f)) }
@@ -125,7 +138,7 @@ var passwordCases = map[string]func(p passwordTrial){
 	"garbles": func(p passwordTrial) {
 		p.setFault(sim.PasswordGarbles)
 		p.fails(node.PasswordUnproven, "refused both")
-		p.bmc.RestartController() // the power sync would have to log in
+		p.dropSessions() // the power sync would have to log in
 		time.Sleep(55 * time.Minute)
 		p.put(409, "repeat the command after")
 		assert.Equal(p.t, 2, p.bmc.Account().Refused, p.name)
@@ -141,6 +154,41 @@ var passwordCases = map[string]func(p passwordTrial){
 		time.Sleep(10 * time.Minute)
 		assert.Equal(p.t, newPassword, p.record(p.name).DriverInfo[p.field], p.name)
 		p.staysInSync()
+	},
+	"is being read": func(p passwordTrial) {
+		p.setFault(sim.PasswordGarbles)
+		p.bmc.SetLatency(3 * time.Second)
+		read := make(chan struct{})
+		go func() {
+			defer close(read)
+			p.send("GET", "x/nodes/"+p.name+"/sensors", "")
+		}()
+		time.Sleep(time.Second)
+		p.awaitChange()
+		time.Sleep(4 * time.Second)
+		p.dropSessions()
+		p.fails(node.PasswordUnproven, "refused both")
+		<-read
+	},
+	"is switched off meanwhile": func(p passwordTrial) {
+		p.setFault(sim.PasswordDelays)
+		p.awaitChange()
+		time.Sleep(time.Minute)
+		p.want(202, "PUT", "nodes/"+p.name+"/states/power", `{"target":"power off"}`)
+		time.Sleep(4 * time.Minute)
+		p.dropSessions()
+		p.staysInSync()
+		assert.Equal(p.t, newPassword, p.record(p.name).DriverInfo[p.field], p.name)
+	},
+	"has a third password": func(p passwordTrial) {
+		p.bmc.SetPassword("by hand")
+		p.store(200, "typo")
+		assert.Contains(p.t, p.record(p.name).LastError, "could lock the account", p.name)
+		time.Sleep(20 * time.Minute)
+		require.True(p.t, p.record(p.name).Maintenance, p.name)
+		p.store(200, "by hand")
+		time.Sleep(30 * time.Second)
+		assert.False(p.t, p.record(p.name).Maintenance, p.name)
 	},
 	"typos": func(p passwordTrial) {
 		for range 3 {
@@ -260,7 +308,8 @@ func TestARefusedVerificationLeadsToTheKeptPassword(t *testing.T) { // S26
 		p := enrolled(r, 0, "ipmi", nil)
 		p.fallsSilentAfterTheChange()
 		p.verify("enroll")
-		time.Sleep(2 * time.Minute)
+		assert.Contains(r.t, p.record(p.name).LastError, "unfinished change")
+		time.Sleep(100 * time.Second)
 		p.verify("manageable")
 	})
 }

@@ -32,6 +32,12 @@ type ProvePassword struct{}
 // MsgName names the message.
 func (ProvePassword) MsgName() string { return "ProvePassword" }
 
+// YieldPassword ends a change for a power-off that waits behind it.
+type YieldPassword struct{}
+
+// MsgName names the message.
+func (YieldPassword) MsgName() string { return "YieldPassword" }
+
 // Keys of driver_internal_info. Only a value with "password" in its name is sealed and masked.
 const (
 	PasswordKeyKey    = "bmc_login_key"    // SetBMCPassword.Key of the stored password

@@ -26,6 +26,11 @@ type Refusal struct {
 // OfStored reports whether the stored password was refused last. r may be nil.
 func (r *Refusal) OfStored() bool { return r != nil && !r.OfOther }
 
+// Follows reports whether the count is later than another, which may be nil.
+func (r *Refusal) Follows(other *Refusal) bool {
+	return other == nil || r.At.After(other.At) || r.At.Equal(other.At) && r.Times > other.Times
+}
+
 // Add returns the count after a refusal in a trial or a change of the password. r may be nil.
 func (r *Refusal) Add(now time.Time, ofOther bool) *Refusal {
 	next := &Refusal{At: now, Times: 1, Until: now, OfOther: ofOther}

@@ -243,7 +243,7 @@ func TestNovaHearsOfWhatARestartEnded(t *testing.T) { // N3, S8
 	t.Parallel() // it waits for old permits to end (S11)
 	f := newFarm(t, 1)
 	o := newOpenStack(t)
-	s := newSite(t, o.flags("--ipmi-min-command-interval", "0")...)
+	s := newSite(t, append(o.flags("--ipmi-min-command-interval", "0"), quickPower...)...)
 	s.enroll("n1", f.driverInfo(0))
 	s.switched("n1", "power off") // with its session
 	if code, doc := s.call("PATCH", "/v1/nodes/n1", []map[string]any{{"op": "add", "path": "/instance_uuid", "value": instance(1)}}); code != http.StatusOK {

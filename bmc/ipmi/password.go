@@ -52,7 +52,7 @@ func (d driver) SetPassword(ctx context.Context, n *node.Node, password string, 
 
 	data := [2 + passwordSize]byte{user, operationSet}
 	copy(data[2:], password)
-	call := &engine.Call{Priv: rmcp.PrivAdmin, Mutating: true, Careful: true, Permit: p}
+	call := &engine.Call{Priv: rmcp.PrivAdmin, Mutating: true, Careful: true, Retires: true, Permit: p}
 	_, err = d.send(ctx, n, setPassword, call, rmcp.Request{NetFn: rmcp.NetApp, Cmd: cmdSetPassword, Data: data[:]})
 	return err
 }

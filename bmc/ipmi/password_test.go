@@ -100,7 +100,7 @@ func TestAFailedChangeSaysHowFarItHasCome(t *testing.T) {
 		"pyghmi":         {fault(sim.Pyghmi), nil, declined, sim.Account{Password: old}},
 		"busy":           {reacts(sim.IsBusy), nil, silent, sim.Account{Password: old}},
 		"vague":          {reacts(sim.TimesOut), nil, unknown, sim.Account{Password: old}},
-		"lost answers":   {reacts(sim.LosesAnswer), nil, refused, sim.Account{Password: newPassword, Changes: 3, Refused: 1, MostRefused: 1}},
+		"lost answers":   {reacts(sim.LosesAnswer), nil, unknown, sim.Account{Password: newPassword, Changes: 3}},
 		"refuses":        {mishandles(sim.PasswordRefuses), nil, declined, sim.Account{Password: old, Changes: 1}},
 		"strict":         {mishandles(sim.PasswordStrict), nil, succeeds, sim.Account{Password: newPassword, Changes: 1}},
 		"ignores":        {mishandles(sim.PasswordIgnores), nil, succeeds, sim.Account{Password: old, Changes: 1}},

@@ -43,6 +43,7 @@ func (d driver) LogIn(ctx context.Context, n *node.Node) error {
 func (d driver) SetPassword(ctx context.Context, n *node.Node, password string, p bmc.Permit) error {
 	return d.callUnread(ctx, n, "set password", p, func(m *machine) error {
 		m.by.Secret, m.by.Partial = password, true
+		m.by.Request, m.by.Query = cmp.Or(m.by.Request, any(m)), false // it is no reading
 		return m.changePassword(password)
 	})
 }
@@ -66,6 +67,7 @@ func (m *machine) changePassword(password string) error {
 		}
 		account, body = found, object{"Password": password}
 	}
+	m.client.Retire()
 	answer, err := m.modify(account, body)
 	if err != nil {
 		return err

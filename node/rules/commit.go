@@ -49,6 +49,7 @@ func (s *step) settleOperation() {
 	s.keepLateOff()
 	s.keepCopies()
 	s.settlePasswordChange()
+	s.sayKeptPassword()
 	s.keepCaution()
 }
 

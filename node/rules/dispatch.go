@@ -62,6 +62,8 @@ func (s *step) dispatch() (node.Decision, error) {
 		return s.onPassthru(m)
 	case node.ProvePassword:
 		return s.onProvePassword(m)
+	case node.YieldPassword:
+		return s.onYieldPassword()
 	case node.RecordHardware:
 		return s.onRecordHardware(m)
 	case node.RecoverySample:

@@ -18,7 +18,7 @@ import (
 // How long a silent BMC is asked again: while nothing is at stake, and after a request has sent the change.
 const (
 	passwordPatience     = time.Minute
-	sentPasswordPatience = 10 * time.Minute
+	sentPasswordPatience = 5 * time.Minute
 )
 
 func (s *step) onSetBMCPassword(m node.SetBMCPassword) (node.Decision, error) {
@@ -266,6 +266,32 @@ func tryLater(count *node.Refusal) string {
 	at := count.NextTry().Truncate(time.Minute).Add(time.Minute)
 	return "Another refusal could lock the account, so repeat the command after " + at.UTC().Format(time.RFC3339) +
 		`. If the BMC has another password than the stored one, store it with "ferrite node set", and repeat at once`
+}
+
+// PasswordMayYield reports whether a change only waits for its BMC to apply it, and can end without losing the new password.
+func PasswordMayYield(n *node.Node) bool {
+	if !n.ChangesPassword() || n.KeptPassword().Password == "" {
+		return false
+	}
+	return n.Intent.Phase == rotation.Wait && n.Intent.Change.Action == rotation.Pause && n.Fenced == 0
+}
+
+func (s *step) onYieldPassword() (node.Decision, error) {
+	if !PasswordMayYield(s.n) {
+		return node.Decision{}, nil
+	}
+	s.history("conductor", "A power-off has ended the wait for the BMC's new password. Repeat that command.", true)
+	s.n.Intent = nil
+	return s.commit()
+}
+
+// sayKeptPassword adds the way through to the error of an operation whose login was refused.
+func (s *step) sayKeptPassword() {
+	n, old := s.n, s.old
+	failed := old != nil && old.Intent != nil && !old.ChangesPassword() && n.Intent == nil && n.LastError != ""
+	if failed && n.TriesKeptPassword() {
+		n.AddError(`The BMC may have the password of an unfinished change: repeat "ferrite node bmc-password", or wait for the power sync to try it.`)
+	}
 }
 
 // settlePasswordChange tells clients of an end that has come from elsewhere, such as a forced release.

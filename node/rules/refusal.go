@@ -35,6 +35,10 @@ func (s *step) countChangedLogin(trial *node.LoginTrial) {
 	switch {
 	case trial != nil:
 		s.n.Refused = trial.Refused
+		if trial.Refused.OfStored() {
+			s.fail("conductor", "The BMC has refused the new login, which is stored all the same. Another wrong one could lock the account (refusals in a row: %d).",
+				trial.Refused.Times)
+		}
 	case s.sameAccount():
 		s.n.Refused = count
 	}

@@ -162,6 +162,8 @@ func (e *entry) update(n *node.Node) {
 		s.returnToPhase(e)
 	case !first && oldMode != modeRecover && mode == modeRecover:
 		e.reschedule()
+	case mode == modeRecover && counted != 0 && n.Refused == nil: // another login has worked
+		e.hint()
 	}
 	if d := s.cfg.Drivers[n.Interfaces["power"]]; d != nil && !disabled {
 		e.want.virtual.Store(d.Caps.Recorded)

@@ -85,7 +85,7 @@ func (c *Call) repeat() *Call {
 	again := &Call{
 		Request: c.Request, Patient: c.Patient, Known: c.Known, Priv: c.Priv, Slow: c.Slow, By: c.By, Look: c.Look, Spare: c.Spare,
 		Mutating: c.Mutating, Permit: c.Permit, Once: c.Once, Careful: c.Careful, Follows: c.Follows, sentBefore: c.sent.Load(),
-		For: c.For, AsksGUID: c.AsksGUID, Anew: c.Anew,
+		For: c.For, AsksGUID: c.AsksGUID, Anew: c.Anew, Retires: c.Retires,
 	}
 	again.sent.Store(again.sentBefore)
 	again.putOffs.Store(c.putOffs.Load())

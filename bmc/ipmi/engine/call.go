@@ -26,6 +26,7 @@ type Call struct {
 	For      node.GUID     // it is sent only in a session that has this GUID, or none; zero = in any
 	AsksGUID bool          // its result is the session's GUID, in place of the answer
 	Anew     bool          // it ends the open session, and logs in again
+	Retires  bool          // it changes the login's password, so that login pauses once it was sent
 	Priv     byte          // privilege level that it needs
 	Mutating bool          // it needs a permit
 	Permit   bmc.Permit

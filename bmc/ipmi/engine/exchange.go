@@ -214,6 +214,9 @@ func (sh *shard) exchangeTimer(r *record) {
 		sh.fail(r, fmt.Errorf("%w%s", errSentOnce, sh.dropped.take(r.Addr)))
 	case sh.again(r):
 		sh.transmit(r)
+	case c != nil && c.Retires && c.state.Load() == callSent: // a new session would need the password that may be gone
+		sh.closeSession(r)
+		sh.fail(r, sh.unanswered(r, "the command"))
 	case r.has(flagKeepAlive):
 		sh.keepAliveLost(r)
 	case c != nil && c.Slow: // this command may be the cause: others go first, and the caller retries

@@ -8,6 +8,7 @@ import (
 	"fmt"
 	"time"
 
+	"ferrite/bmc"
 	"ferrite/bmc/ipmi/rmcp"
 	"ferrite/internal/shared/lockout"
 	"ferrite/node"
@@ -22,8 +23,10 @@ var errSpent = errors.New("this BMC has refused other logins a while ago, and on
 // errMute pauses the logins as a refusal does, but is not reported as one.
 var errMute = errors.New("the BMC does not answer the login (RAKP 1): packets are lost, or it ignores an unknown ipmi_username")
 
-// mayLock reports whether a BMC may have counted a failed login.
-func mayLock(err error) bool { return errors.Is(err, rmcp.ErrLogin) || errors.Is(err, errMute) }
+// mayLock reports whether a failure pauses the logins, because a BMC may count the next one towards a lock.
+func mayLock(err error) bool {
+	return errors.Is(err, rmcp.ErrLogin) || errors.Is(err, errMute) || errors.Is(err, bmc.ErrNewPassword)
+}
 
 // refusalIn returns the count that belongs into the report of an error, or nil.
 func (r *record) refusalIn(err error) *node.Refusal {
@@ -44,7 +47,9 @@ type refusals struct {
 
 // insist lets a user request retry a refused login, if the policy allows it. Readings stay in back-off.
 func (sh *shard) insist(r *record, c *Call) {
-	if !r.spent.MayRetry(sh.now, c.By, r.by, c.Look) || r.stage == quarantined || !mayLock(r.cause) {
+	outdated := c.Look && errors.Is(r.cause, bmc.ErrNewPassword)
+	mayRetry := !outdated && r.spent.MayRetry(sh.now, c.By, r.by, c.Look)
+	if !mayRetry || r.stage == quarantined || !mayLock(r.cause) {
 		return
 	}
 	if r.heldTill > r.restTill {
@@ -55,7 +60,7 @@ func (sh *shard) insist(r *record, c *Call) {
 
 // later adds the retry time, and advice until then, to a refusal.
 func (sh *shard) later(r *record, err error) error {
-	if !mayLock(err) {
+	if !mayLock(err) || errors.Is(err, bmc.ErrNewPassword) {
 		return err
 	}
 	at := time.Now().Add(time.Duration(r.heldTill - sh.now)).UTC().Add(time.Second)
@@ -109,8 +114,7 @@ func (sh *shard) remember(r *record, known *node.Refusal) {
 	}
 	age := time.Since(known.At)
 	acceptedLater := r.letIn != 0 && (age < 0 || r.letIn >= sh.now-int64(age))
-	refusedLater := r.last != nil && !known.At.After(r.last.At)
-	if r.sess != nil || acceptedLater || refusedLater {
+	if r.sess != nil || acceptedLater || !known.Follows(r.last) {
 		return
 	}
 

@@ -9,6 +9,7 @@ import (
 	"net/netip"
 	"time"
 
+	"ferrite/bmc"
 	"ferrite/bmc/ipmi/rmcp"
 	"ferrite/node"
 )
@@ -235,6 +236,9 @@ func (sh *shard) endJob(r *record, o outcome) {
 	if c := r.cur; c != nil {
 		if c.Mutating && c.state.Load() == callSent {
 			sh.paceFrom(r)
+		}
+		if c.Retires && c.state.Load() == callSent {
+			r.heldTill, r.cause = sh.now+int64(sh.cfg.AuthBackOff), bmc.ErrNewPassword
 		}
 		if c.opening != nil && c.lost { // the payload may be active in the record's session
 			sh.closeSession(r)

@@ -14,7 +14,7 @@ import (
 )
 
 // lasting are errors that a retry does not fix.
-var lasting = []error{bmc.ErrOtherMachine, rmcp.ErrLogin, errMute, rmcp.ErrPrivilege, rmcp.ErrSuite, rmcp.ErrRestart, ErrClosed, errQuarantined, bmc.ErrPermit}
+var lasting = []error{bmc.ErrOtherMachine, rmcp.ErrLogin, errMute, bmc.ErrNewPassword, rmcp.ErrPrivilege, rmcp.ErrSuite, rmcp.ErrRestart, ErrClosed, errQuarantined, bmc.ErrPermit}
 
 // passes reports whether err is transient: a temporary refusal, a busy BMC or a timeout.
 func passes(err error) bool {

@@ -34,6 +34,9 @@ var errPassing = errors.New("the BMC has accepted the login, and rejects this re
 // for commands too: the BMC did not act on what it rejected.
 func (c *Client) authorized(ctx context.Context, by Caller, x *exchange) (err error) {
 	for repeated := false; ; repeated = true {
+		if c.isRetiredFor(by) {
+			return bmc.ErrNewPassword
+		}
 		cred := c.credential.Load()
 		if cred == nil || !cred.expires.IsZero() && time.Now().After(cred.expires) {
 			if cred, err = c.login(ctx, by, cred); err != nil {

@@ -40,6 +40,7 @@ type Client struct {
 	refusal    atomic.Pointer[refusal]
 	loggedIn   atomic.Bool              // a login was sent at some time, so there may be a session
 	acceptedAt atomic.Int64             // Unix nanoseconds of the last accepted login; 0 = none
+	retiredAt  atomic.Int64             // Unix nanoseconds of Retire, until the next accepted login
 	offer      atomic.Int32             // for the next TLS handshake
 	unread     atomic.Int32             // readings in a row that the BMC has answered badly
 	rescues    atomic.Int32             // sessions that were replaced because of them

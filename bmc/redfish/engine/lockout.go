@@ -77,6 +77,14 @@ func (c *Client) refusalError(r *refusal, unasked bool) error {
 	return &loginError{err, r.Refusal, unasked}
 }
 
+// Retire precedes a change of the client's password. Readings that have begun before must not go on to log in with it.
+func (c *Client) Retire() { c.retiredAt.Store(time.Now().UnixNano()) }
+
+func (c *Client) isRetiredFor(by Caller) bool {
+	at, onlyReads := c.retiredAt.Load(), by.Request == nil || by.Query
+	return at != 0 && onlyReads && time.Since(time.Unix(0, at)) < c.e.cfg.AuthBackOff
+}
+
 // remember adopts the count in a node's record, unless this login was accepted or refused later.
 func (c *Client) remember(known *node.Refusal) {
 	if known == nil {
@@ -84,7 +92,7 @@ func (c *Client) remember(known *node.Refusal) {
 	}
 	own, accepted := c.refusal.Load(), c.acceptedAt.Load()
 	acceptedLater := accepted != 0 && (accepted >= known.At.UnixNano() || known.At.After(time.Now())) // another conductor's clock may be ahead
-	if !acceptedLater && (own == nil || known.At.After(own.At)) {
+	if !acceptedLater && (own == nil || known.Follows(own.Refusal)) {
 		c.refusal.CompareAndSwap(own, &refusal{Refusal: known, cause: errRecorded})
 	}
 }

@@ -110,6 +110,7 @@ func (c *Client) login(ctx context.Context, by Caller, stale *credential) (*cred
 	}
 	c.auth.basicWorks, c.host.basic = !cred.token, !cred.token && cred.demand == nil
 	c.acceptedAt.Store(time.Now().UnixNano())
+	c.retiredAt.Store(0)
 	c.deleteLeftovers(ctx, by.priority, cred)
 	c.credential.Store(cred)
 	return cred, nil

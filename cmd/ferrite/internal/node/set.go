@@ -17,6 +17,7 @@ import (
 	"ferrite/client"
 	"ferrite/cmd/ferrite/internal/batch"
 	"ferrite/cmd/ferrite/internal/cmdutil"
+	"ferrite/cmd/ferrite/internal/ui"
 	"ferrite/fleet/enroll"
 	"ferrite/internal/textfile"
 )
@@ -110,10 +111,27 @@ func (s *fieldChange) set(c *cobra.Command, api *client.Client, args []string) e
 			ops = append(slices.Clip(ops), client.Op{Op: "add", Path: "/network_data", Value: networks[name]})
 		}
 		return "changed", cmdutil.Explain(s.Retry(ctx, idempotent, func() error {
-			_, err := api.Patch(ctx, name, tolerateMissing(ops)...)
-			return err
+			return s.patch(ctx, c, api, name, tolerateMissing(ops))
 		}), s.API)
 	})
+}
+
+// patch shows the error that the conductor gives a node for its new login.
+func (s *fieldChange) patch(ctx context.Context, c *cobra.Command, api *client.Client, name string, ops []client.Op) error {
+	if s.passwordFile == "" && s.user == "" {
+		_, err := api.Patch(ctx, name, ops...)
+		return err
+	}
+
+	before, err := api.GetNode(ctx, name)
+	if err != nil {
+		return err
+	}
+	after, err := api.Patch(ctx, name, ops...)
+	if err == nil && after.LastError != "" && !strings.Contains(before.LastError, after.LastError) {
+		ui.Warn(c.ErrOrStderr(), name+": "+after.LastError)
+	}
+	return err
 }
 
 // freeFormMember matches the path of a member of an object that takes any key and value.
