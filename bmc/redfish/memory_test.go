@@ -48,15 +48,17 @@ func TestRequestsAndHealthChecksShareOneBudgetOfMemory(t *testing.T) {
 		var all sync.WaitGroup
 		all.Go(func() {
 			events, err := r.Events(t.Context(), r.n, 5)
-			assert.NoError(t, err)
-			assert.Len(t, events.All, 5)
+			if assert.NoError(t, err) {
+				assert.Len(t, events.All, 5)
+			}
 			ended.Add(1)
 		})
 		all.Go(func() {
 			news, err := r.News(t.Context(), r.n, health.Position{})
-			assert.NoError(t, err)
-			assert.GreaterOrEqual(t, news.Position.Count, 1000)
-			assert.NotEmpty(t, news.Position.Stamp)
+			if assert.NoError(t, err) {
+				assert.GreaterOrEqual(t, news.Position.Count, 1000)
+				assert.NotEmpty(t, news.Position.Stamp)
+			}
 			ended.Add(1)
 		})
 		time.Sleep(time.Minute)

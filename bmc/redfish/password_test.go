@@ -244,7 +244,7 @@ func TestTheChangeFollowsWhatTheBMCLinksAndAsksFor(t *testing.T) {
 				http.Error(w, c.forbidden, http.StatusForbidden)
 			}
 		})
-		assert.NoError(t, newDriver(t).SetPassword(t.Context(), n, newPassword, permit), name)
+		require.NoError(t, newDriver(t).SetPassword(t.Context(), n, newPassword, permit), name)
 		assert.True(t, changed.Load(), name)
 	}
 }

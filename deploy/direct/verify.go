@@ -135,7 +135,7 @@ func (s *sources) outageAt(ctx context.Context, file string) error {
 	_, err := shared(ctx, &s.reads, "outage "+file, func(ctx context.Context) (asked bool, _ error) {
 		a, err := s.request(ctx, http.MethodGet, file)
 		if err != nil {
-			return true, nil //nolint:nilerr // the machine may reach it
+			return true, nil // the machine may reach it
 		}
 		defer a.Body.Close()
 		if isOutage(a) {
