@@ -78,7 +78,7 @@ func TestRealAgentOnDisksInAnotherOrder(t *testing.T) { // D1 to D3
 		map[string]any{"op": "add", "path": "/properties/skip_block_devices", "value": bySerial},
 		map[string]any{"op": "add", "path": "/maintenance", "value": false},
 	})
-	r.client.cli("node", "provision", "manage", "m", "--wait")
+	r.client.cli("node", "manage", "m", "--wait")
 	r.client.cli("node", "provide", "m")
 	r.reaches("available")
 	require.False(t, r.machine.hasPartitions(spareDisk))
