@@ -76,8 +76,9 @@ func TestLargeAnswersWaitForMemoryAndHoldUpNothingElse(t *testing.T) {
 			for range readings {
 				all.Go(func() {
 					size, err := readLog(t.Context(), c, &runs)
-					assert.NoError(t, err)
-					assert.Equal(t, logBytes, size)
+					if assert.NoError(t, err) {
+						assert.Equal(t, logBytes, size)
+					}
 					ended.Add(1)
 				})
 			}
