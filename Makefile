@@ -14,7 +14,7 @@ BIN := bin/ferrite
 COMMIT := $(shell TZ=UTC git log -1 --abbrev=7 --date=format-local:%Y%m%d%H%M --format=%cd.%h 2>/dev/null)
 LDFLAGS = -X main.commit=$(COMMIT)
 # These packages have targets of their own. Compiling their libraries would only delay the other tests.
-APART = ferrite/web/bundle ferrite/web/test ferrite/test/openstack ferrite/terraform
+APART = ferrite/httpapi/web/bundle ferrite/test/browser ferrite/test/openstack ferrite/terraform
 # Many unit tests wait for elections and timeouts, so more packages than cores run at once.
 PACKAGES_AT_ONCE ?= $(shell expr $(CORES) + 2)
 
@@ -64,7 +64,7 @@ test-processes: deps build ## real conductors with real clients, except for the 
 	FERRITE_BIN=$(CURDIR)/$(BIN) SOAK_FOR=2m $(GO) test -vet=off -timeout 45m -skip '^TestSmoke$$' ./test
 
 test-all: test ## the Go tests of .ci/run, one after the other
-	$(GO) test ./web/bundle
+	$(GO) test ./httpapi/web/bundle
 	$(MAKE) test-costly
 	$(MAKE) race
 	$(MAKE) test-processes
@@ -94,13 +94,13 @@ stories: ## rewrite the expected answers of the stories; read the diff
 	$(GO) test ./node/rules -run 'Stories|Answers' -rewrite
 
 golden: ## rewrite the documents that are made from tables; read the diff
-	$(GO) test ./internal/config ./internal/errcode ./internal/shared/fact ./node/rules ./node/gate ./httpapi/policy ./inventory/wire -update
+	$(GO) test ./internal/config ./internal/errcode ./persistence/fact ./node/rules ./node/gate ./httpapi/policy ./node/inventory/wire -update
 	$(GO) test ./httpapi -run EndpointsPage -update
 	$(GO) test ./cmd/ferrite -run CommandsPage -update
 
 .PHONY: recordings
 recordings: ## record the simulated BMCs again, after a change to what the drivers read; read the diff
-	$(GO) test ./cmd/ferrite/internal/bmccheck -run '^TestRecordings$$' -update
+	$(GO) test ./cmd/ferrite/internal/try/bmccheck -run '^TestRecordings$$' -update
 
 .PHONY: explore
 explore: ## the property tests with a new seed and twenty times the cases; a failure prints its seed
@@ -176,12 +176,12 @@ manual: release provider ## the commands of the manual, against the packages on 
 .PHONY: browser
 browser: build ## the dashboard in Chromium against real conductors; SCREENSHOTS=/a/folder keeps pictures of the pages
 	@scripts/test-deps browser
-	FERRITE_BIN=$(CURDIR)/$(BIN) $(GO) test -timeout 30m -count 1 -v ./web/test
+	FERRITE_BIN=$(CURDIR)/$(BIN) $(GO) test -timeout 30m -count 1 -v ./test/browser
 
 .PHONY: bench-browser
 bench-browser: build ## load time and frame rates of the dashboard with 50,000 nodes; needs a quiet machine
 	@scripts/test-deps browser
-	FERRITE_BIN=$(CURDIR)/$(BIN) $(GO) test -timeout 30m -count 1 -v ./web/test -run 'FiftyThousand|SevenTabs|PowerOffChanges'
+	FERRITE_BIN=$(CURDIR)/$(BIN) $(GO) test -timeout 30m -count 1 -v ./test/browser -run 'FiftyThousand|SevenTabs|PowerOffChanges'
 
 .PHONY: upgrade
 upgrade: deb ## upgrades of three conductors under load from the package of each release, and the way back to the latest
@@ -273,7 +273,7 @@ release: deb rpm ## both packages, an archive that is also the container's build
 	rm -f dist/ferrite*.tar.gz
 	tar --create --use-compress-program 'gzip -n' --file dist/ferrite_$(VERSION_OF_BIN)_linux_$(ARCH).tar.gz --transform 's,^,ferrite/,' \
 		--exclude 'packaging/kubernetes/*/site' --format gnu --sort name --mtime @$(SOURCE_DATE_EPOCH) --owner 0 --group 0 --numeric-owner --mode u=rwX,go=rX,a-s \
-		$(BIN) bin/completion bin/man docs packaging README.md CHANGELOG.md CHANGELOG-OLD.md LICENSE NOTICE $$(find web/third_party -name 'LICENSE*' | LC_ALL=C sort)
+		$(BIN) bin/completion bin/man docs packaging README.md CHANGELOG.md CHANGELOG-OLD.md LICENSE NOTICE $$(find httpapi/web/third_party -name 'LICENSE*' | LC_ALL=C sort)
 	cd dist && LC_ALL=C sha256sum *.deb *.rpm *.tar.gz > SHA256SUMS
 
 install: static ## binary, manual pages, bash completion and docs below PREFIX, without a service

@@ -12,10 +12,10 @@ import (
 	"github.com/google/uuid"
 
 	"ferrite/actors/internal/permit"
-	"ferrite/internal/fair"
-	"ferrite/internal/wallclock"
-	"ferrite/inventory"
+	"ferrite/internal/host/wallclock"
+	"ferrite/internal/sched/fair"
 	"ferrite/node"
+	"ferrite/node/inventory"
 	"ferrite/node/rules"
 	"ferrite/persistence"
 )

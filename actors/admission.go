@@ -7,8 +7,8 @@ import (
 	"fmt"
 	"sync"
 
-	"ferrite/internal/fair"
-	"ferrite/internal/gcburst"
+	"ferrite/internal/host/gcburst"
+	"ferrite/internal/sched/fair"
 	"ferrite/node"
 )
 

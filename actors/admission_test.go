@@ -13,9 +13,9 @@ import (
 	"time"
 
 	"ferrite/actors/internal/sweep"
-	"ferrite/internal/bubble"
-	"ferrite/internal/slow"
-	"ferrite/internal/testwait"
+	"ferrite/internal/testkit/bubble"
+	"ferrite/internal/testkit/slow"
+	"ferrite/internal/testkit/testwait"
 	"ferrite/node"
 	"ferrite/persistence"
 	"ferrite/persistence/memory"

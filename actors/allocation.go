@@ -4,8 +4,8 @@
 package actors
 
 import (
-	"ferrite/inventory"
 	"ferrite/node"
+	"ferrite/node/inventory"
 	"ferrite/persistence"
 )
 

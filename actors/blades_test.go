@@ -18,11 +18,11 @@ import (
 	"ferrite/bmc"
 	"ferrite/bmc/ipmi"
 	"ferrite/bmc/ipmi/engine"
-	"ferrite/internal/bubble"
-	"ferrite/internal/memnet"
+	"ferrite/internal/sim"
+	"ferrite/internal/sim/simtest"
+	"ferrite/internal/testkit/bubble"
+	"ferrite/internal/testkit/memnet"
 	"ferrite/node"
-	"ferrite/sim"
-	"ferrite/sim/simtest"
 )
 
 // The changes of a whole chassis take twice as long as one operation may retry.

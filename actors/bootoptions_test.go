@@ -12,9 +12,9 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"ferrite/bmc"
+	"ferrite/internal/sim/simcloud"
 	"ferrite/node"
 	"ferrite/node/rules"
-	"ferrite/sim/simcloud"
 )
 
 // The boot servers of three conductors. Nothing connects to them.

@@ -19,13 +19,13 @@ import (
 	"ferrite/bmc/ipmi"
 	"ferrite/bmc/ipmi/engine"
 	"ferrite/bmc/redfish"
-	"ferrite/internal/bubble"
-	"ferrite/internal/memnet"
-	"ferrite/internal/slow"
+	"ferrite/internal/sim"
+	simredfish "ferrite/internal/sim/redfish"
+	"ferrite/internal/sim/simtest"
+	"ferrite/internal/testkit/bubble"
+	"ferrite/internal/testkit/memnet"
+	"ferrite/internal/testkit/slow"
 	"ferrite/node"
-	"ferrite/sim"
-	simredfish "ferrite/sim/redfish"
-	"ferrite/sim/simtest"
 )
 
 // These tests run the real drivers against the simulator on a fake clock, with wireRetry for each minute. They count commands: a limit that

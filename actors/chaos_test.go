@@ -14,10 +14,10 @@ import (
 	"time"
 
 	"ferrite/bmc"
-	"ferrite/internal/bubble"
-	"ferrite/internal/slow"
-	"ferrite/inventory"
+	"ferrite/internal/testkit/bubble"
+	"ferrite/internal/testkit/slow"
 	"ferrite/node"
+	"ferrite/node/inventory"
 	"ferrite/persistence"
 	"ferrite/persistence/memory"
 )

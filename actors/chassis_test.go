@@ -19,13 +19,13 @@ import (
 	"ferrite/bmc"
 	"ferrite/bmc/bmctest"
 	"ferrite/bmc/redfish"
-	"ferrite/internal/bubble"
-	"ferrite/internal/memnet"
-	"ferrite/internal/slow"
+	"ferrite/internal/sim"
+	simredfish "ferrite/internal/sim/redfish"
+	"ferrite/internal/sim/simtest"
+	"ferrite/internal/testkit/bubble"
+	"ferrite/internal/testkit/memnet"
+	"ferrite/internal/testkit/slow"
 	"ferrite/node"
-	"ferrite/sim"
-	simredfish "ferrite/sim/redfish"
-	"ferrite/sim/simtest"
 )
 
 // sledRig is one simulated Redfish controller, whose machines are on, and the real driver with its default limits.

@@ -15,9 +15,9 @@ import (
 
 	"ferrite/actors/internal/failpoint"
 	"ferrite/actors/internal/permit"
-	"ferrite/internal/fair"
-	"ferrite/inventory"
+	"ferrite/internal/sched/fair"
 	"ferrite/node"
+	"ferrite/node/inventory"
 	"ferrite/persistence"
 )
 

@@ -9,12 +9,12 @@ import (
 	"time"
 
 	"ferrite/bmc"
-	"ferrite/internal/clusterversion"
 	"ferrite/internal/config"
-	"ferrite/internal/wallclock"
+	"ferrite/internal/host/wallclock"
 	"ferrite/node"
 	"ferrite/notify"
 	"ferrite/persistence"
+	"ferrite/persistence/clusterversion"
 )
 
 // Encoder turns a notice into what the outbox keeps; none when the notification level leaves it out.

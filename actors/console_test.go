@@ -15,7 +15,7 @@ import (
 
 	"ferrite/actors/internal/operation"
 	"ferrite/bmc"
-	"ferrite/internal/bubble"
+	"ferrite/internal/testkit/bubble"
 	"ferrite/node"
 )
 

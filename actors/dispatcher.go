@@ -3,7 +3,7 @@
 
 package actors
 
-import "ferrite/internal/workers"
+import "ferrite/internal/sched/workers"
 
 // dispatcher runs mailboxes and effects on reused goroutines. protoactor's default starts one for each wake-up, and growing its stack
 // takes a tenth of the CPU time of a commit.

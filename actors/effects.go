@@ -14,7 +14,7 @@ import (
 	"ferrite/actors/internal/failpoint"
 	"ferrite/actors/internal/operation"
 	"ferrite/bmc"
-	"ferrite/internal/fair"
+	"ferrite/internal/sched/fair"
 	"ferrite/node"
 )
 

@@ -7,12 +7,12 @@ import (
 	"slices"
 
 	"ferrite/bmc"
-	"ferrite/internal/clusterversion"
-	"ferrite/internal/rootdevice"
-	"ferrite/inventory"
 	"ferrite/node"
 	"ferrite/node/flowplan"
+	"ferrite/node/inventory"
+	"ferrite/node/rootdevice"
 	"ferrite/persistence"
+	"ferrite/persistence/clusterversion"
 )
 
 // driver returns the driver of a node's interface kind; nil = there is none, or it is disabled.

@@ -23,7 +23,7 @@ import (
 	"ferrite/actors/internal/permit"
 	"ferrite/actors/internal/sweep"
 	"ferrite/actors/internal/witness"
-	"ferrite/internal/fair"
+	"ferrite/internal/sched/fair"
 	"ferrite/node"
 	"ferrite/persistence"
 )

@@ -10,7 +10,7 @@ import (
 
 	"ferrite/actors/internal/operation"
 	"ferrite/bmc"
-	"ferrite/internal/wallclock"
+	"ferrite/internal/host/wallclock"
 	"ferrite/node"
 	"ferrite/node/gate"
 	"ferrite/node/protection"

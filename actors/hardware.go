@@ -15,11 +15,11 @@ import (
 	"ferrite/actors/internal/operation"
 	"ferrite/actors/internal/reread"
 	"ferrite/bmc"
-	"ferrite/internal/ctxtime"
 	"ferrite/internal/errcode"
-	"ferrite/inventory"
-	"ferrite/inventory/hardware"
+	"ferrite/internal/sched/ctxtime"
 	"ferrite/node"
+	"ferrite/node/inventory"
+	"ferrite/node/inventory/hardware"
 	"ferrite/persistence"
 )
 

@@ -9,7 +9,7 @@ import (
 	"testing"
 	"time"
 
-	"ferrite/internal/bubble"
+	"ferrite/internal/testkit/bubble"
 	"ferrite/node"
 	"ferrite/persistence"
 )

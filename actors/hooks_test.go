@@ -13,8 +13,8 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"ferrite/bmc"
-	"ferrite/internal/bubble"
-	"ferrite/internal/testwait"
+	"ferrite/internal/testkit/bubble"
+	"ferrite/internal/testkit/testwait"
 	"ferrite/node"
 )
 

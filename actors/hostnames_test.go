@@ -13,7 +13,7 @@ import (
 	"time"
 
 	"ferrite/bmc"
-	"ferrite/internal/bubble"
+	"ferrite/internal/testkit/bubble"
 	"ferrite/node"
 )
 

@@ -9,11 +9,11 @@ import (
 
 	"ferrite/actors/internal/operation"
 	"ferrite/bmc"
-	"ferrite/internal/clusterversion"
-	"ferrite/internal/queuetime"
-	"ferrite/inventory"
+	"ferrite/internal/sched/queuetime"
 	"ferrite/node"
+	"ferrite/node/inventory"
 	"ferrite/persistence"
+	"ferrite/persistence/clusterversion"
 )
 
 // Witness returns what the drivers ask before they send a request to a machine (I2).

@@ -21,8 +21,8 @@ import (
 
 	"ferrite/actors/internal/operation"
 	"ferrite/bmc"
-	"ferrite/internal/bubble"
-	"ferrite/internal/slow"
+	"ferrite/internal/testkit/bubble"
+	"ferrite/internal/testkit/slow"
 	"ferrite/node"
 	"ferrite/persistence"
 )

@@ -7,9 +7,9 @@ import (
 	"testing"
 
 	"ferrite/bmc/fake"
-	"ferrite/internal/bubble"
-	"ferrite/inventory"
+	"ferrite/internal/testkit/bubble"
 	"ferrite/node"
+	"ferrite/node/inventory"
 	"ferrite/persistence"
 )
 

@@ -6,7 +6,7 @@ package actors
 import (
 	"cmp"
 
-	"ferrite/internal/fair"
+	"ferrite/internal/sched/fair"
 	"ferrite/node"
 )
 

@@ -13,8 +13,8 @@ import (
 
 	"ferrite/actors/internal/operation"
 	"ferrite/bmc"
-	"ferrite/inventory/health"
 	"ferrite/node"
+	"ferrite/node/inventory/health"
 )
 
 // proofTime is how long a BMC may take to accept or refuse a new login.

@@ -15,8 +15,8 @@ import (
 	"github.com/stretchr/testify/assert"
 
 	"ferrite/bmc"
-	"ferrite/internal/bubble"
-	"ferrite/internal/ctxtime"
+	"ferrite/internal/sched/ctxtime"
+	"ferrite/internal/testkit/bubble"
 	"ferrite/node"
 )
 

@@ -15,7 +15,7 @@ import (
 
 	"ferrite/bmc"
 	"ferrite/bmc/fake"
-	"ferrite/internal/bubble"
+	"ferrite/internal/testkit/bubble"
 	"ferrite/node"
 )
 

@@ -13,7 +13,7 @@ import (
 
 	"ferrite/bmc"
 	"ferrite/bmc/fake"
-	"ferrite/internal/bubble"
+	"ferrite/internal/testkit/bubble"
 	"ferrite/node"
 	"ferrite/persistence"
 )

@@ -17,10 +17,10 @@ import (
 
 	"ferrite/bmc"
 	"ferrite/bmc/fake"
-	"ferrite/internal/bubble"
-	"ferrite/internal/slow"
-	"ferrite/inventory"
+	"ferrite/internal/testkit/bubble"
+	"ferrite/internal/testkit/slow"
 	"ferrite/node"
+	"ferrite/node/inventory"
 	"ferrite/notify"
 	"ferrite/persistence"
 	"ferrite/persistence/memory"

@@ -11,9 +11,9 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"ferrite/internal/slow"
+	"ferrite/internal/sim"
+	"ferrite/internal/testkit/slow"
 	"ferrite/node"
-	"ferrite/sim"
 )
 
 // mishap is what a BMC does from one command of a request on.

@@ -21,16 +21,16 @@ import (
 	"ferrite/bmc"
 	"ferrite/bmc/ipmi"
 	"ferrite/bmc/ipmi/engine"
-	"ferrite/internal/bubble"
 	"ferrite/internal/config"
-	"ferrite/internal/memnet"
+	"ferrite/internal/sim"
+	"ferrite/internal/sim/simtest"
+	"ferrite/internal/testkit/bubble"
+	"ferrite/internal/testkit/memnet"
 	"ferrite/node"
 	"ferrite/notify"
 	"ferrite/notify/nova"
 	"ferrite/persistence"
 	"ferrite/persistence/memory"
-	"ferrite/sim"
-	"ferrite/sim/simtest"
 )
 
 // The cases of powerend_test.go run side by side, each with a node and a simulated BMC of its own. Two conductors

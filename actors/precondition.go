@@ -7,8 +7,8 @@ import (
 	"math/rand/v2"
 	"slices"
 
-	"ferrite/inventory"
 	"ferrite/node"
+	"ferrite/node/inventory"
 	"ferrite/persistence"
 )
 

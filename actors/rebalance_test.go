@@ -14,8 +14,8 @@ import (
 	"time"
 
 	"ferrite/bmc"
-	"ferrite/internal/bubble"
-	"ferrite/internal/testwait"
+	"ferrite/internal/testkit/bubble"
+	"ferrite/internal/testkit/testwait"
 	"ferrite/node"
 	"ferrite/persistence"
 )

@@ -13,10 +13,10 @@ import (
 
 	"ferrite/bmc"
 	"ferrite/bmc/fake"
-	"ferrite/internal/bubble"
-	"ferrite/internal/testwait"
-	"ferrite/inventory"
+	"ferrite/internal/testkit/bubble"
+	"ferrite/internal/testkit/testwait"
 	"ferrite/node"
+	"ferrite/node/inventory"
 	"ferrite/persistence"
 )
 

@@ -10,7 +10,7 @@ import (
 	"time"
 
 	"ferrite/bmc"
-	"ferrite/internal/bubble"
+	"ferrite/internal/testkit/bubble"
 	"ferrite/node"
 )
 

@@ -14,7 +14,7 @@ import (
 	"time"
 
 	"ferrite/bmc"
-	"ferrite/internal/bubble"
+	"ferrite/internal/testkit/bubble"
 	"ferrite/node"
 	"ferrite/persistence"
 	"ferrite/persistence/memory"

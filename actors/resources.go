@@ -10,8 +10,8 @@ import (
 	"time"
 
 	"ferrite/actors/internal/allocator"
-	"ferrite/inventory"
 	"ferrite/node"
+	"ferrite/node/inventory"
 	"ferrite/notify"
 	"ferrite/persistence"
 )

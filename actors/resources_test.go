@@ -11,8 +11,8 @@ import (
 	"strings"
 	"testing"
 
-	"ferrite/inventory"
 	"ferrite/node"
+	"ferrite/node/inventory"
 	"ferrite/notify"
 	"ferrite/persistence"
 	"ferrite/persistence/memory"

@@ -15,7 +15,7 @@ import (
 	"github.com/google/uuid"
 
 	"ferrite/bmc"
-	"ferrite/conductor/drivers"
+	"ferrite/cluster/conductor/drivers"
 	"ferrite/internal/config"
 	"ferrite/node"
 	"ferrite/notify"

@@ -15,9 +15,9 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"ferrite/bmc"
-	"ferrite/internal/bubble"
-	"ferrite/internal/ctxtime"
-	"ferrite/internal/slow"
+	"ferrite/internal/sched/ctxtime"
+	"ferrite/internal/testkit/bubble"
+	"ferrite/internal/testkit/slow"
 	"ferrite/node"
 )
 

@@ -10,7 +10,7 @@ import (
 
 	"github.com/asynkron/protoactor-go/actor"
 
-	"ferrite/internal/wallclock"
+	"ferrite/internal/host/wallclock"
 	"ferrite/node"
 )
 

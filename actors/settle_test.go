@@ -14,10 +14,10 @@ import (
 	"time"
 
 	"ferrite/bmc"
-	"ferrite/internal/bubble"
-	"ferrite/internal/testwait"
-	"ferrite/inventory"
+	"ferrite/internal/testkit/bubble"
+	"ferrite/internal/testkit/testwait"
 	"ferrite/node"
+	"ferrite/node/inventory"
 	"ferrite/persistence"
 	"ferrite/persistence/memory"
 )

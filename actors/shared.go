@@ -7,9 +7,9 @@ import (
 	"cmp"
 	"net/netip"
 
-	"ferrite/internal/rootdevice"
-	"ferrite/inventory"
 	"ferrite/node"
+	"ferrite/node/inventory"
+	"ferrite/node/rootdevice"
 )
 
 // Machines reports which nodes share a machine, across all conductors (S15).

@@ -11,9 +11,9 @@ import (
 	"testing"
 	"time"
 
-	"ferrite/internal/bubble"
-	"ferrite/internal/rootdevice"
+	"ferrite/internal/testkit/bubble"
 	"ferrite/node"
+	"ferrite/node/rootdevice"
 	"ferrite/persistence"
 )
 

@@ -11,9 +11,9 @@ import (
 
 	"ferrite/actors/internal/failpoint"
 	"ferrite/bmc"
-	"ferrite/internal/queuetime"
-	"ferrite/inventory"
+	"ferrite/internal/sched/queuetime"
 	"ferrite/node"
+	"ferrite/node/inventory"
 	"ferrite/persistence"
 )
 

@@ -10,7 +10,7 @@ import (
 
 	"github.com/stretchr/testify/assert"
 
-	"ferrite/internal/bubble"
+	"ferrite/internal/testkit/bubble"
 	"ferrite/node"
 )
 

@@ -18,10 +18,10 @@ import (
 
 	"ferrite/bmc"
 	"ferrite/bmc/ipmi"
-	"ferrite/conductor/drivers"
-	"ferrite/internal/bubble"
+	"ferrite/cluster/conductor/drivers"
 	"ferrite/internal/config"
-	"ferrite/internal/slow"
+	"ferrite/internal/testkit/bubble"
+	"ferrite/internal/testkit/slow"
 	"ferrite/node"
 	"ferrite/persistence"
 	"ferrite/persistence/memory"

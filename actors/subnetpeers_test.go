@@ -9,7 +9,7 @@ import (
 	"fmt"
 	"testing"
 
-	"ferrite/internal/bubble"
+	"ferrite/internal/testkit/bubble"
 	"ferrite/node"
 	"ferrite/persistence"
 )

@@ -15,10 +15,10 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"ferrite/bmc"
-	"ferrite/internal/slow"
-	"ferrite/inventory"
+	"ferrite/internal/sim/simcloud"
+	"ferrite/internal/testkit/slow"
 	"ferrite/node"
-	"ferrite/sim/simcloud"
+	"ferrite/node/inventory"
 )
 
 func TestASlowAttachLeavesNoCardInTheTenantsNetwork(t *testing.T) {

@@ -18,13 +18,13 @@ import (
 
 	"ferrite/bmc"
 	"ferrite/bmc/fake"
-	"ferrite/internal/bubble"
+	"ferrite/deploy/neutron"
 	"ferrite/internal/config"
-	"ferrite/inventory"
+	"ferrite/internal/openstack"
+	"ferrite/internal/sim/simcloud"
+	"ferrite/internal/testkit/bubble"
 	"ferrite/node"
-	"ferrite/openstack"
-	"ferrite/openstack/neutron"
-	"ferrite/sim/simcloud"
+	"ferrite/node/inventory"
 )
 
 // bay is one machine with two cards at a switch, with the real network driver and the default settings, on a fake clock.

@@ -6,8 +6,8 @@ package actors
 import (
 	"strconv"
 
-	"ferrite/inventory"
 	"ferrite/node"
+	"ferrite/node/inventory"
 	"ferrite/persistence"
 )
 

@@ -10,8 +10,8 @@ import (
 
 	"github.com/asynkron/protoactor-go/actor"
 
-	"ferrite/inventory"
 	"ferrite/node"
+	"ferrite/node/inventory"
 	"ferrite/persistence"
 )
 

@@ -13,10 +13,10 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"ferrite/bmc"
-	"ferrite/internal/bubble"
-	"ferrite/internal/testwait"
-	"ferrite/inventory"
+	"ferrite/internal/testkit/bubble"
+	"ferrite/internal/testkit/testwait"
 	"ferrite/node"
+	"ferrite/node/inventory"
 	"ferrite/node/rules"
 	"ferrite/persistence"
 )

@@ -12,7 +12,7 @@ import (
 	"github.com/stretchr/testify/assert"
 
 	"ferrite/bmc"
-	"ferrite/internal/bubble"
+	"ferrite/internal/testkit/bubble"
 	"ferrite/node"
 )
 

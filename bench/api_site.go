@@ -10,7 +10,7 @@ import (
 	"time"
 
 	"ferrite/bench/internal/fill"
-	"ferrite/conductor"
+	"ferrite/cluster/conductor"
 )
 
 // siteName is the name of the conductor that stores the nodes.

@@ -13,8 +13,8 @@ import (
 
 	"ferrite/client"
 	"ferrite/console/stream"
-	"ferrite/sim"
-	simredfish "ferrite/sim/redfish"
+	"ferrite/internal/sim"
+	simredfish "ferrite/internal/sim/redfish"
 )
 
 // ConsoleConfig says how serial consoles are measured.

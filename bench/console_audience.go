@@ -13,7 +13,7 @@ import (
 	"sync"
 	"time"
 
-	"ferrite/sim"
+	"ferrite/internal/sim"
 )
 
 const (

@@ -14,7 +14,7 @@ import (
 	"time"
 
 	"ferrite/client"
-	"ferrite/internal/launch"
+	"ferrite/internal/host/launch"
 	"ferrite/node"
 )
 

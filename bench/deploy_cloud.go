@@ -10,10 +10,10 @@ import (
 	"time"
 
 	"ferrite/client"
-	"ferrite/conductor"
+	"ferrite/cluster/conductor"
+	"ferrite/internal/openstack"
+	"ferrite/internal/sim/simcloud"
 	"ferrite/node"
-	"ferrite/openstack"
-	"ferrite/sim/simcloud"
 )
 
 // switchTakes is how long a bound port stays DOWN. The conductor polls it meanwhile.

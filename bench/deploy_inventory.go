@@ -9,9 +9,9 @@ import (
 
 	"ferrite/bench/internal/machines"
 	"ferrite/client"
-	"ferrite/internal/rootdevice"
+	"ferrite/internal/sim/agents"
 	"ferrite/node"
-	"ferrite/sim/agents"
+	"ferrite/node/rootdevice"
 )
 
 const inventoryNote = "Each machine has 18 disks, and an inventory of about 88 KB from an inspection by its agent."

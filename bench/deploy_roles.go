@@ -11,10 +11,10 @@ import (
 	"strings"
 	"time"
 
-	"ferrite/conductor"
+	"ferrite/cluster/conductor"
 	"ferrite/internal/diskimage"
-	"ferrite/sim"
-	"ferrite/sim/agents"
+	"ferrite/internal/sim"
+	"ferrite/internal/sim/agents"
 )
 
 // installs configures a conductor for deployments: machines boot from it, one image is kernel and ramdisk, and BMCs are not throttled.

@@ -16,7 +16,7 @@ import (
 	"os"
 	"time"
 
-	"ferrite/internal/udpbatch"
+	"ferrite/internal/netutil/udpbatch"
 )
 
 // The echo bench is the physical limit: as many UDP round trips as a power sweep makes, each sealed and opened with the

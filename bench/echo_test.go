@@ -7,7 +7,7 @@ import (
 	"net/netip"
 	"testing"
 
-	"ferrite/internal/udpbatch"
+	"ferrite/internal/netutil/udpbatch"
 )
 
 func TestEchoLosesNothing(t *testing.T) {

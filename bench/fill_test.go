@@ -12,7 +12,7 @@ import (
 
 	"ferrite/bench/internal/fill"
 	"ferrite/client"
-	"ferrite/conductor"
+	"ferrite/cluster/conductor"
 	"ferrite/node"
 )
 

@@ -9,7 +9,7 @@ import (
 	"time"
 
 	"ferrite/bench/internal/firsthour"
-	"ferrite/sim"
+	"ferrite/internal/sim"
 )
 
 // CommandsConfig says how commands are measured on machines that take time.

@@ -4,9 +4,9 @@
 package bench
 
 import (
+	"ferrite/internal/sim"
+	simredfish "ferrite/internal/sim/redfish"
 	"ferrite/node"
-	"ferrite/sim"
-	simredfish "ferrite/sim/redfish"
 )
 
 // identity is what simulated machine i says about itself. Seeded nodes know it, so that no measurement includes their learning.

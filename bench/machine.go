@@ -19,7 +19,7 @@ import (
 
 	"github.com/KimMachineGun/automemlimit/memlimit"
 
-	"ferrite/internal/openfiles"
+	"ferrite/internal/host/openfiles"
 )
 
 // host is what a conductor could use here.

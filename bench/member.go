@@ -14,7 +14,7 @@ import (
 	"time"
 
 	"ferrite/bench/internal/link"
-	"ferrite/conductor"
+	"ferrite/cluster/conductor"
 	"ferrite/console/stream"
 	"ferrite/node"
 )

@@ -9,8 +9,8 @@ import (
 	"runtime/debug"
 	"time"
 
-	"ferrite/conductor"
-	"ferrite/internal/gcburst"
+	"ferrite/cluster/conductor"
+	"ferrite/internal/host/gcburst"
 )
 
 // pacedFigures names the values of span.figures.

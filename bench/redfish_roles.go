@@ -19,9 +19,9 @@ import (
 	"github.com/stmcginnis/gofish/schemas"
 
 	"ferrite/bmc/redfish"
-	"ferrite/internal/rawtcp"
-	"ferrite/sim"
-	simredfish "ferrite/sim/redfish"
+	"ferrite/internal/netutil/rawtcp"
+	"ferrite/internal/sim"
+	simredfish "ferrite/internal/sim/redfish"
 )
 
 // All BMCs of the bench have one vendor, whose sessions outlast it.

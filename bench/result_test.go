@@ -14,7 +14,7 @@ import (
 	"strings"
 	"testing"
 
-	"ferrite/internal/slow"
+	"ferrite/internal/testkit/slow"
 )
 
 // sample of a report whose ratio is ours : theirs.

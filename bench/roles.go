@@ -13,10 +13,10 @@ import (
 	"ferrite/bmc"
 	"ferrite/bmc/ipmi"
 	"ferrite/bmc/redfish"
-	"ferrite/conductor"
+	"ferrite/cluster/conductor"
+	"ferrite/internal/sim"
 	"ferrite/node"
 	"ferrite/persistence"
-	"ferrite/sim"
 )
 
 // syncBase is the address of BMC 0.

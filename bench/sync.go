@@ -13,7 +13,7 @@ import (
 	"time"
 
 	"ferrite/bmc/ipmi"
-	"ferrite/internal/ctxtime"
+	"ferrite/internal/sched/ctxtime"
 )
 
 // SyncConfig says what the power sync bench compares.

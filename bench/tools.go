@@ -14,7 +14,7 @@ import (
 	"sync/atomic"
 	"time"
 
-	"ferrite/internal/launch"
+	"ferrite/internal/host/launch"
 )
 
 // The tools that operators use today. Their CPU is that of their processes.

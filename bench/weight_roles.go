@@ -10,7 +10,7 @@ import (
 
 	"ferrite/bench/internal/fill"
 	"ferrite/client"
-	"ferrite/conductor"
+	"ferrite/cluster/conductor"
 	"ferrite/persistence/raftstore"
 )
 

@@ -12,9 +12,9 @@ import (
 	"time"
 
 	"ferrite/internal/diskimage"
-	"ferrite/inventory"
-	"ferrite/inventory/health"
 	"ferrite/node"
+	"ferrite/node/inventory"
+	"ferrite/node/inventory/health"
 )
 
 // Permit is the right to send mutating commands to one node's BMC for a while (S9).

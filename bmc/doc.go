@@ -3,10 +3,12 @@
 
 // Package bmc defines the driver contract: interfaces of one to three methods, and a driver's capabilities as data.
 //
+// This folder also holds the drivers that fulfil it: ipmi, redfish, plugin (a site's own programs) and fake. README.md says how to add one.
+//
 // # Usage
 //
 // A Descriptor declares a driver to the conductor. A Driver bundles what one of its interfaces offers; nil fields mean
-// "not supported" and Capabilities says the rest. Drivers live below (ipmi, fake); each passes bmctest.Run.
+// "not supported" and Capabilities says the rest. Each driver passes bmctest.Run.
 //
 //	state, err := d.Power.PowerState(ctx, n)
 //	err = d.Power.SetPower(ctx, n, bmc.On, permit)   // sends the command, does not wait for the state

@@ -6,7 +6,7 @@ package bmc
 import (
 	"context"
 
-	"ferrite/inventory"
+	"ferrite/node/inventory"
 )
 
 // NetworkDescriber is the StepRunner of a network driver that knows the addresses of a node's VIFs.

@@ -7,8 +7,8 @@ import (
 	"context"
 	"time"
 
-	"ferrite/inventory/health"
 	"ferrite/node"
+	"ferrite/node/inventory/health"
 )
 
 type (

@@ -18,9 +18,9 @@ import (
 	"sync/atomic"
 	"time"
 
-	"ferrite/internal/ctxtime"
 	"ferrite/internal/errcode"
-	"ferrite/internal/failover"
+	"ferrite/internal/netutil/failover"
+	"ferrite/internal/sched/ctxtime"
 )
 
 // DefaultVersion is the microversion that a Client asks for unless told otherwise.

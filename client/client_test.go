@@ -20,7 +20,7 @@ import (
 	"testing/synctest"
 	"time"
 
-	"ferrite/internal/testwait"
+	"ferrite/internal/testkit/testwait"
 	"ferrite/node"
 )
 

@@ -1,7 +1,9 @@
 // Copyright 2026 The Ferrite Authors
 // SPDX-License-Identifier: Apache-2.0
 
-// Package client is a Go client of the Bare Metal API. The demo, the benchmarks and the tests use it.
+// Package client is a Go client of the Bare Metal API. The command, the provider, the benchmarks and the tests use it.
+//
+// It is the only package whose names stay compatible between releases, together with those of node and console/stream that it shows.
 //
 // # Usage
 //

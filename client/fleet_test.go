@@ -8,7 +8,7 @@ import (
 
 	"github.com/stretchr/testify/assert"
 
-	"ferrite/inventory/wire"
+	"ferrite/node/inventory/wire"
 )
 
 func TestCodeDigitsAreThoseOfTheServer(t *testing.T) { assert.Equal(t, wire.CodeDigits, codeDigits) }

@@ -17,9 +17,9 @@ import (
 
 	"github.com/google/uuid"
 
-	"ferrite/internal/ctxtime"
 	"ferrite/internal/errcode"
-	"ferrite/internal/failover"
+	"ferrite/internal/netutil/failover"
+	"ferrite/internal/sched/ctxtime"
 )
 
 const (

@@ -8,7 +8,7 @@ import (
 	"net/http"
 	"time"
 
-	"ferrite/internal/ctxtime"
+	"ferrite/internal/sched/ctxtime"
 )
 
 // DevicePrompt tells a user how to approve a company sign-in in a browser (Ferrite only).

@@ -15,7 +15,7 @@ import (
 	"google.golang.org/grpc/credentials"
 	"google.golang.org/grpc/keepalive"
 
-	"ferrite/internal/openfiles"
+	"ferrite/internal/host/openfiles"
 )
 
 // Bounds of the port for requests. A member needs one connection, and keeps a stream open on it.

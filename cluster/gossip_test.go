@@ -19,8 +19,8 @@ import (
 	"github.com/hashicorp/memberlist"
 
 	"ferrite/cluster/clustertest"
-	"ferrite/internal/bubble"
-	"ferrite/internal/slow"
+	"ferrite/internal/testkit/bubble"
+	"ferrite/internal/testkit/slow"
 )
 
 // sky is a set of members that gossip in memory in a bubble, with the real memberlist and virtual time. Every step checks each

@@ -11,8 +11,8 @@ import (
 	"strings"
 	"testing"
 
-	"ferrite/internal/bubble"
-	"ferrite/internal/testwait"
+	"ferrite/internal/testkit/bubble"
+	"ferrite/internal/testkit/testwait"
 )
 
 var keyA, keyB, keyC = bytes.Repeat([]byte("a"), 32), bytes.Repeat([]byte("b"), 32), bytes.Repeat([]byte("c"), 32)

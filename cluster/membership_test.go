@@ -15,8 +15,8 @@ import (
 	"go.uber.org/goleak"
 
 	"ferrite/cluster/clustertest"
-	"ferrite/internal/bubble"
-	"ferrite/internal/testwait"
+	"ferrite/internal/testkit/bubble"
+	"ferrite/internal/testkit/testwait"
 )
 
 // TestMain looks for goroutines that outlive the tests. memberlist's probes and exchanges that were under way as it was shut down end

@@ -9,7 +9,7 @@ import (
 
 	"google.golang.org/grpc/credentials"
 
-	"ferrite/internal/rawtcp"
+	"ferrite/internal/netutil/rawtcp"
 )
 
 // rawCalls gives gRPC's connections cheaper system calls. The handshake is the one place where protoactor lets us reach both ends.

@@ -12,7 +12,7 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
-	"ferrite/internal/bubble"
+	"ferrite/internal/testkit/bubble"
 )
 
 // stopInOrder ends a member as a conductor does at SIGTERM.

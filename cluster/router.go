@@ -14,7 +14,7 @@ import (
 	"sync/atomic"
 	"time"
 
-	"ferrite/internal/workers"
+	"ferrite/internal/sched/workers"
 )
 
 // Errors of a call.

@@ -14,8 +14,8 @@ import (
 	"time"
 
 	"ferrite/cluster/clustertest"
-	"ferrite/internal/bubble"
-	"ferrite/internal/testwait"
+	"ferrite/internal/testkit/bubble"
+	"ferrite/internal/testkit/testwait"
 )
 
 func routers(t *testing.T, n *clustertest.Network, serve func(ctx context.Context, body []byte) []byte, names ...string) (out []*Router) {

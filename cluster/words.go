@@ -13,7 +13,7 @@ import (
 	"github.com/cespare/xxhash/v2"
 	"github.com/hashicorp/memberlist"
 
-	"ferrite/internal/clusterversion"
+	"ferrite/persistence/clusterversion"
 )
 
 // letters is the delegate protocol version that members announce.

@@ -12,7 +12,7 @@ import (
 	"github.com/hashicorp/memberlist"
 	"pgregory.net/rapid"
 
-	"ferrite/internal/clusterversion"
+	"ferrite/persistence/clusterversion"
 )
 
 func TestWordsComeBackAsSaid(t *testing.T) {

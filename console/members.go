@@ -12,7 +12,7 @@ import (
 
 	"ferrite/bmc"
 	"ferrite/console/stream"
-	"ferrite/internal/ctxtime"
+	"ferrite/internal/sched/ctxtime"
 )
 
 const (

@@ -17,7 +17,7 @@ import (
 
 	"ferrite/bmc"
 	"ferrite/console/stream"
-	"ferrite/internal/slow"
+	"ferrite/internal/testkit/slow"
 )
 
 func (r *rig) firstPart() string {

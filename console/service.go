@@ -14,7 +14,7 @@ import (
 	"time"
 
 	"ferrite/console/stream"
-	"ferrite/internal/ctxtime"
+	"ferrite/internal/sched/ctxtime"
 )
 
 // Service holds the consoles of one conductor. Any goroutine may call its methods.

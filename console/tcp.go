@@ -17,7 +17,7 @@ import (
 	"time"
 
 	"ferrite/console/stream"
-	"ferrite/internal/ctxtime"
+	"ferrite/internal/sched/ctxtime"
 	"ferrite/node"
 )
 

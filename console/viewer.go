@@ -14,7 +14,7 @@ import (
 	"time"
 
 	"ferrite/console/stream"
-	"ferrite/internal/ctxtime"
+	"ferrite/internal/sched/ctxtime"
 	"ferrite/node"
 )
 

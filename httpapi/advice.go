@@ -6,7 +6,7 @@ package httpapi
 import (
 	"ferrite/httpapi/internal/openapi"
 	"ferrite/httpapi/policy"
-	"ferrite/inventory/advice"
+	"ferrite/node/inventory/advice"
 )
 
 // maxAdvised bounds the nodes of one request for advice.

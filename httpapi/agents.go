@@ -15,11 +15,11 @@ import (
 	"time"
 
 	"ferrite/httpapi/internal/openapi"
-	"ferrite/internal/ctxtime"
-	"ferrite/internal/rootdevice"
-	"ferrite/inventory"
-	"ferrite/inventory/wire"
+	"ferrite/internal/sched/ctxtime"
 	"ferrite/node"
+	"ferrite/node/inventory"
+	"ferrite/node/inventory/wire"
+	"ferrite/node/rootdevice"
 )
 
 // heartbeatSeconds is the longest heartbeat interval that the lookup response allows agents.

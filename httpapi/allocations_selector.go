@@ -6,9 +6,9 @@ package httpapi
 import (
 	"math/rand/v2"
 
-	"ferrite/inventory"
-	"ferrite/inventory/wire"
 	"ferrite/node"
+	"ferrite/node/inventory"
+	"ferrite/node/inventory/wire"
 )
 
 // maxSelected bounds the nodes that a pending allocation stores. Others would have to take all of them to make it fail.

@@ -9,7 +9,7 @@ import (
 	"strings"
 
 	"ferrite/httpapi/internal/ops"
-	"ferrite/internal/tokentext"
+	"ferrite/httpapi/tokentext"
 )
 
 // audit logs one line per change: user, action, node and outcome. It omits bodies because they may hold secrets.

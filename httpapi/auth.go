@@ -12,16 +12,16 @@ import (
 
 	"github.com/valyala/fasthttp"
 
-	"ferrite/httpapi/internal/apitoken"
 	"ferrite/httpapi/internal/auth"
-	"ferrite/httpapi/internal/people"
-	"ferrite/httpapi/internal/signouts"
-	"ferrite/httpapi/internal/userfiles"
+	"ferrite/httpapi/internal/auth/apitoken"
+	"ferrite/httpapi/internal/auth/people"
+	"ferrite/httpapi/internal/auth/signouts"
+	"ferrite/httpapi/internal/auth/userfiles"
 	"ferrite/httpapi/policy"
-	"ferrite/internal/clusterversion"
-	"ferrite/internal/sso"
+	"ferrite/httpapi/sso"
+	"ferrite/internal/openstack/keystone"
 	"ferrite/node"
-	"ferrite/openstack/keystone"
+	"ferrite/persistence/clusterversion"
 )
 
 // ReadRoles reads a file of user:role lines.

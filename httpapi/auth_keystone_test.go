@@ -17,9 +17,9 @@ import (
 
 	sdk "ferrite/client"
 	"ferrite/httpapi"
-	"ferrite/internal/slow"
-	"ferrite/openstack/keystone"
-	"ferrite/openstack/keystone/keystonetest"
+	"ferrite/internal/openstack/keystone"
+	"ferrite/internal/openstack/keystone/keystonetest"
+	"ferrite/internal/testkit/slow"
 )
 
 // keptLog collects a server's log and audit lines.

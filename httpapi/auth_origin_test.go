@@ -13,7 +13,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"ferrite/httpapi"
-	"ferrite/web"
+	"ferrite/httpapi/web"
 )
 
 const firefox = "User-Agent: Mozilla/5.0 (X11; Linux x86_64) Gecko/20100101 Firefox/140.0"

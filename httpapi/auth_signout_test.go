@@ -12,9 +12,9 @@ import (
 	"github.com/stretchr/testify/assert"
 
 	"ferrite/httpapi"
-	"ferrite/internal/clusterversion"
 	"ferrite/node"
 	"ferrite/persistence"
+	"ferrite/persistence/clusterversion"
 )
 
 // failingLog takes no writes while it fails.

@@ -10,7 +10,7 @@ import (
 
 	"ferrite/httpapi/internal/openapi"
 	"ferrite/httpapi/policy"
-	"ferrite/inventory/wire"
+	"ferrite/node/inventory/wire"
 	"ferrite/persistence"
 )
 

@@ -10,16 +10,16 @@ import (
 	"slices"
 	"time"
 
-	"ferrite/httpapi/internal/baselinejob"
 	"ferrite/httpapi/internal/nodefields"
 	"ferrite/httpapi/internal/openapi"
+	"ferrite/httpapi/internal/ops/baselinejob"
 	"ferrite/httpapi/policy"
-	"ferrite/inventory"
-	"ferrite/inventory/baseline"
-	"ferrite/inventory/hardware"
-	"ferrite/inventory/selector"
-	"ferrite/inventory/wire"
 	"ferrite/node"
+	"ferrite/node/inventory"
+	"ferrite/node/inventory/baseline"
+	"ferrite/node/inventory/hardware"
+	"ferrite/node/inventory/selector"
+	"ferrite/node/inventory/wire"
 )
 
 // Baselines stores baselines and compares nodes with them; drift.Watcher implements it and documents the methods.

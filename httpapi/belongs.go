@@ -7,8 +7,8 @@ import (
 	"slices"
 	"strings"
 
-	"ferrite/inventory"
 	"ferrite/node"
+	"ferrite/node/inventory"
 	"ferrite/persistence"
 )
 

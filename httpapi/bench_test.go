@@ -13,9 +13,9 @@ import (
 	"github.com/valyala/fasthttp"
 
 	"ferrite/httpapi"
+	"ferrite/internal/openstack/keystone"
+	"ferrite/internal/openstack/keystone/keystonetest"
 	"ferrite/node"
-	"ferrite/openstack/keystone"
-	"ferrite/openstack/keystone/keystonetest"
 	"ferrite/persistence"
 )
 

@@ -8,8 +8,8 @@ import (
 	"strings"
 	"testing"
 
-	"ferrite/inventory"
 	"ferrite/node"
+	"ferrite/node/inventory"
 	"ferrite/persistence"
 )
 

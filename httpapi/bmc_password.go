@@ -8,9 +8,9 @@ import (
 	"regexp"
 	"strings"
 
-	"ferrite/internal/clusterversion"
-	"ferrite/inventory/wire"
 	"ferrite/node"
+	"ferrite/node/inventory/wire"
+	"ferrite/persistence/clusterversion"
 )
 
 var (

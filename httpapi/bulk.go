@@ -14,15 +14,15 @@ import (
 	"github.com/google/uuid"
 
 	"ferrite/httpapi/internal/loss"
-	"ferrite/httpapi/internal/namedimages"
 	"ferrite/httpapi/internal/openapi"
+	"ferrite/httpapi/internal/ops/namedimages"
 	"ferrite/httpapi/internal/receipts"
 	"ferrite/httpapi/policy"
 	"ferrite/internal/errcode"
-	"ferrite/inventory"
-	"ferrite/inventory/hardware"
-	"ferrite/inventory/wire"
 	"ferrite/node"
+	"ferrite/node/inventory"
+	"ferrite/node/inventory/hardware"
+	"ferrite/node/inventory/wire"
 )
 
 // Jobs stores bulk jobs; bulk.Jobs implements it and documents the methods.

@@ -11,13 +11,13 @@ import (
 	"net/http"
 
 	"ferrite/deploy/instance"
-	"ferrite/httpapi/internal/namedimages"
 	"ferrite/httpapi/internal/ops"
-	"ferrite/internal/clusterversion"
+	"ferrite/httpapi/internal/ops/namedimages"
 	"ferrite/internal/errcode"
-	"ferrite/inventory"
-	"ferrite/inventory/wire"
 	"ferrite/node"
+	"ferrite/node/inventory"
+	"ferrite/node/inventory/wire"
+	"ferrite/persistence/clusterversion"
 )
 
 // deploymentArg is the argument that makes a provision job call ops.Deploy, or ops.Rebuild if that is its target.

@@ -11,9 +11,9 @@ import (
 
 	"ferrite/httpapi/internal/loss"
 	"ferrite/internal/errcode"
-	"ferrite/internal/shared/pace"
-	"ferrite/inventory"
 	"ferrite/node"
+	"ferrite/node/inventory"
+	"ferrite/node/inventory/pace"
 )
 
 // setPace settles the window of a job whose options have been read. DefaultPace says that it has inherited no pace from a first job.

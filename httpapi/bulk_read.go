@@ -12,10 +12,10 @@ import (
 	"strings"
 
 	"ferrite/internal/errcode"
-	"ferrite/internal/prose"
-	"ferrite/internal/wording"
-	"ferrite/inventory"
-	"ferrite/inventory/wire"
+	"ferrite/internal/text/prose"
+	"ferrite/internal/text/wording"
+	"ferrite/node/inventory"
+	"ferrite/node/inventory/wire"
 )
 
 // jobPage is the default and the largest number of jobs or results in one answer.

@@ -15,10 +15,10 @@ import (
 	"ferrite/httpapi/internal/auth"
 	"ferrite/httpapi/internal/ops"
 	"ferrite/httpapi/policy"
-	"ferrite/internal/jsonvalue"
-	"ferrite/inventory"
-	"ferrite/inventory/wire"
+	"ferrite/internal/text/jsonvalue"
 	"ferrite/node"
+	"ferrite/node/inventory"
+	"ferrite/node/inventory/wire"
 	"ferrite/persistence"
 )
 

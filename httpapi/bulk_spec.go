@@ -10,12 +10,12 @@ import (
 	"slices"
 	"time"
 
-	"ferrite/internal/clusterversion"
-	"ferrite/internal/prose"
-	"ferrite/internal/shared/pace"
-	"ferrite/inventory"
-	"ferrite/inventory/wire"
+	"ferrite/internal/text/prose"
 	"ferrite/node"
+	"ferrite/node/inventory"
+	"ferrite/node/inventory/pace"
+	"ferrite/node/inventory/wire"
+	"ferrite/persistence/clusterversion"
 )
 
 // Bounds of a job.

@@ -7,8 +7,8 @@ import (
 	"cmp"
 	"context"
 
-	"ferrite/httpapi/internal/namedimages"
 	"ferrite/httpapi/internal/ops"
+	"ferrite/httpapi/internal/ops/namedimages"
 	"ferrite/node"
 )
 

@@ -9,9 +9,9 @@ import (
 
 	"ferrite/httpapi/internal/openapi"
 	"ferrite/httpapi/policy"
-	"ferrite/inventory"
-	"ferrite/inventory/wire"
 	"ferrite/node"
+	"ferrite/node/inventory"
+	"ferrite/node/inventory/wire"
 )
 
 // chassis have no names and contain nodes.

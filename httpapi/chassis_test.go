@@ -16,8 +16,8 @@ import (
 
 	"ferrite/actors"
 	"ferrite/httpapi"
-	"ferrite/inventory"
 	"ferrite/node"
+	"ferrite/node/inventory"
 	"ferrite/notify"
 	"ferrite/persistence"
 )

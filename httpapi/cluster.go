@@ -11,9 +11,9 @@ import (
 
 	"ferrite/httpapi/internal/openapi"
 	"ferrite/httpapi/policy"
-	"ferrite/internal/clusterversion"
-	"ferrite/internal/prose"
+	"ferrite/internal/text/prose"
 	"ferrite/node"
+	"ferrite/persistence/clusterversion"
 )
 
 // Cluster is the operator's view of the conductors. Its mutating methods return *node.Error or store errors.

@@ -10,8 +10,8 @@ import (
 	"net/http"
 	"time"
 
-	"ferrite/httpapi/internal/apitoken"
 	"ferrite/httpapi/internal/auth"
+	"ferrite/httpapi/internal/auth/apitoken"
 	"ferrite/httpapi/internal/openapi"
 	"ferrite/httpapi/policy"
 	"ferrite/node"

@@ -14,9 +14,9 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"ferrite/cluster"
-	"ferrite/conductor/join"
+	"ferrite/cluster/join"
 	"ferrite/httpapi"
-	"ferrite/internal/sso/ssotest"
+	"ferrite/httpapi/sso/ssotest"
 	"ferrite/persistence"
 )
 

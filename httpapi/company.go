@@ -10,7 +10,7 @@ import (
 
 	"ferrite/httpapi/internal/auth"
 	"ferrite/httpapi/internal/openapi"
-	"ferrite/internal/sso"
+	"ferrite/httpapi/sso"
 )
 
 // companySession is the answer that ends a company sign-in.

@@ -17,8 +17,8 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"ferrite/httpapi"
-	"ferrite/internal/sso"
-	"ferrite/internal/sso/ssotest"
+	"ferrite/httpapi/sso"
+	"ferrite/httpapi/sso/ssotest"
 )
 
 const companyRoles = `roles:

@@ -13,8 +13,8 @@ import (
 	"ferrite/console/stream"
 	"ferrite/httpapi/internal/socket"
 	"ferrite/httpapi/policy"
-	"ferrite/inventory/wire"
 	"ferrite/node"
+	"ferrite/node/inventory/wire"
 )
 
 // attachment returns the most that the caller may do on a node's console. Its Mode is empty if that is nothing.

@@ -13,8 +13,8 @@ import (
 
 	"ferrite/console/stream"
 	"ferrite/internal/errcode"
-	"ferrite/inventory/wire"
 	"ferrite/node"
+	"ferrite/node/inventory/wire"
 )
 
 const (

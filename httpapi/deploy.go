@@ -11,12 +11,12 @@ import (
 	"net/http"
 
 	"ferrite/deploy/instance"
-	"ferrite/httpapi/internal/namedimages"
 	"ferrite/httpapi/internal/openapi"
 	"ferrite/httpapi/internal/ops"
+	"ferrite/httpapi/internal/ops/namedimages"
 	"ferrite/httpapi/policy"
-	"ferrite/inventory/wire"
 	"ferrite/node"
+	"ferrite/node/inventory/wire"
 )
 
 const (

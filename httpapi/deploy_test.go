@@ -15,7 +15,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"ferrite/httpapi"
-	"ferrite/internal/slow"
+	"ferrite/internal/testkit/slow"
 	"ferrite/node"
 	"ferrite/persistence"
 )

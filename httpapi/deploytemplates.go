@@ -4,8 +4,8 @@
 package httpapi
 
 import (
-	"ferrite/inventory"
-	"ferrite/inventory/wire"
+	"ferrite/node/inventory"
+	"ferrite/node/inventory/wire"
 )
 
 // deployTemplates are found by their names, too.

@@ -10,7 +10,7 @@ import (
 
 	"ferrite/httpapi/internal/openapi"
 	"ferrite/httpapi/internal/router"
-	"ferrite/inventory/wire"
+	"ferrite/node/inventory/wire"
 )
 
 // named is a resource that GET /v1 lists, with its minimum minor.

@@ -11,7 +11,7 @@ import (
 
 	"ferrite/httpapi/internal/openapi"
 	"ferrite/httpapi/policy"
-	"ferrite/internal/redact"
+	"ferrite/internal/text/redact"
 	"ferrite/node"
 )
 

@@ -9,8 +9,8 @@ import (
 	"slices"
 
 	"ferrite/httpapi/internal/limits"
-	"ferrite/inventory/wire"
 	"ferrite/node"
+	"ferrite/node/inventory/wire"
 	"ferrite/persistence"
 )
 

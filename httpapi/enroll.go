@@ -14,11 +14,11 @@ import (
 	"ferrite/httpapi/internal/openapi"
 	"ferrite/httpapi/internal/ops"
 	"ferrite/httpapi/policy"
-	"ferrite/internal/cell"
 	"ferrite/internal/errcode"
-	"ferrite/internal/hostrange"
-	"ferrite/inventory/wire"
+	"ferrite/internal/text/cell"
+	"ferrite/internal/text/hostrange"
 	"ferrite/node"
+	"ferrite/node/inventory/wire"
 	"ferrite/persistence"
 )
 

@@ -9,12 +9,12 @@ import (
 
 	"github.com/google/uuid"
 
-	"ferrite/fleet/enroll/intake"
 	"ferrite/httpapi/internal/router"
 	"ferrite/httpapi/policy"
-	"ferrite/inventory"
-	"ferrite/inventory/wire"
 	"ferrite/node"
+	"ferrite/node/enroll/intake"
+	"ferrite/node/inventory"
+	"ferrite/node/inventory/wire"
 )
 
 // registry is a request as an ops.Registry.

@@ -12,10 +12,10 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
-	"ferrite/fleet/enroll"
 	"ferrite/httpapi"
-	"ferrite/inventory"
 	"ferrite/node"
+	"ferrite/node/enroll"
+	"ferrite/node/inventory"
 	"ferrite/persistence"
 )
 

@@ -13,10 +13,10 @@ import (
 	"strings"
 
 	"ferrite/httpapi/internal/limits"
+	"ferrite/httpapi/tokentext"
 	"ferrite/internal/errcode"
-	"ferrite/internal/tokentext"
-	"ferrite/inventory/wire"
 	"ferrite/node"
+	"ferrite/node/inventory/wire"
 	"ferrite/persistence"
 )
 

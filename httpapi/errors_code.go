@@ -8,8 +8,8 @@ import (
 	"errors"
 
 	"ferrite/internal/errcode"
-	"ferrite/inventory/wire"
 	"ferrite/node"
+	"ferrite/node/inventory/wire"
 	"ferrite/persistence"
 )
 

@@ -14,8 +14,8 @@ import (
 
 	"ferrite/cluster/command"
 	"ferrite/httpapi/internal/limits"
-	"ferrite/inventory/wire"
 	"ferrite/node"
+	"ferrite/node/inventory/wire"
 	"ferrite/persistence"
 )
 

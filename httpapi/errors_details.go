@@ -13,7 +13,7 @@ import (
 	"github.com/valyala/fasthttp"
 
 	"ferrite/internal/errcode"
-	"ferrite/inventory/wire"
+	"ferrite/node/inventory/wire"
 )
 
 // detailsType is the media type of RFC 9457.

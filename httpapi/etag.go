@@ -16,8 +16,8 @@ import (
 	"ferrite/httpapi/internal/listcache"
 	"ferrite/httpapi/internal/watch"
 	"ferrite/httpapi/policy"
-	"ferrite/inventory/wire"
 	"ferrite/node"
+	"ferrite/node/inventory/wire"
 )
 
 // There are two kinds of ETag. A record has a strong one, its version, which If-Match takes. Every other answer has a weak one, a hash.

@@ -11,7 +11,7 @@ import (
 	"time"
 
 	"ferrite/httpapi"
-	"ferrite/internal/testwait"
+	"ferrite/internal/testkit/testwait"
 	"ferrite/node"
 )
 

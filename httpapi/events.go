@@ -11,8 +11,8 @@ import (
 
 	"ferrite/httpapi/internal/openapi"
 	"ferrite/httpapi/policy"
-	"ferrite/inventory"
-	"ferrite/inventory/wire"
+	"ferrite/node/inventory"
+	"ferrite/node/inventory/wire"
 )
 
 // eventNames are the events that Neutron sends; eventKeys are their keys, and whether each is required.

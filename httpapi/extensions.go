@@ -9,8 +9,8 @@ import (
 	"sync"
 	"time"
 
-	"ferrite/inventory/wire"
 	"ferrite/node"
+	"ferrite/node/inventory/wire"
 )
 
 // extended reports whether the client knows our extensions of Ironic's API.

@@ -10,8 +10,8 @@ import (
 	"time"
 
 	"ferrite/httpapi"
-	"ferrite/inventory/wire"
 	"ferrite/node"
+	"ferrite/node/inventory/wire"
 )
 
 // Extension fields are shown only to clients that request them by header (P6).

@@ -12,8 +12,8 @@ import (
 
 	sdk "ferrite/client"
 	"ferrite/httpapi"
-	"ferrite/inventory/selector"
 	"ferrite/node"
+	"ferrite/node/inventory/selector"
 )
 
 func TestEverySelectorFieldIsAColumn(t *testing.T) {

@@ -10,10 +10,10 @@ import (
 
 	"ferrite/httpapi/internal/openapi"
 	"ferrite/httpapi/policy"
-	"ferrite/inventory"
-	"ferrite/inventory/hardware"
-	"ferrite/inventory/wire"
 	"ferrite/node"
+	"ferrite/node/inventory"
+	"ferrite/node/inventory/hardware"
+	"ferrite/node/inventory/wire"
 	"ferrite/persistence"
 )
 

@@ -14,8 +14,8 @@ import (
 	"ferrite/httpapi/internal/openapi"
 	"ferrite/httpapi/internal/watch"
 	"ferrite/httpapi/policy"
-	"ferrite/inventory/wire"
 	"ferrite/node"
+	"ferrite/node/inventory/wire"
 )
 
 func fleetRoutes() []route {

@@ -11,10 +11,10 @@ import (
 	"ferrite/httpapi/internal/loss"
 	"ferrite/httpapi/internal/obstacle"
 	"ferrite/httpapi/policy"
-	"ferrite/inventory"
-	"ferrite/inventory/wire"
 	"ferrite/node"
 	"ferrite/node/gate"
+	"ferrite/node/inventory"
+	"ferrite/node/inventory/wire"
 	"ferrite/node/protection"
 )
 

@@ -10,9 +10,9 @@ import (
 	"ferrite/deploy/instance"
 	"ferrite/httpapi/internal/loss"
 	"ferrite/httpapi/policy"
-	"ferrite/inventory"
 	"ferrite/node"
 	"ferrite/node/gate"
+	"ferrite/node/inventory"
 	"ferrite/persistence"
 )
 

@@ -8,10 +8,10 @@ import (
 
 	"ferrite/httpapi/internal/loss"
 	"ferrite/httpapi/policy"
-	"ferrite/inventory"
-	"ferrite/inventory/wire"
 	"ferrite/node"
 	"ferrite/node/gate"
+	"ferrite/node/inventory"
+	"ferrite/node/inventory/wire"
 )
 
 // readReasons is the rule for the reasons of holds, which may be copies of last_error.

@@ -8,10 +8,10 @@ import (
 	"slices"
 
 	"ferrite/httpapi/internal/loss"
-	"ferrite/httpapi/internal/namedimages"
-	"ferrite/inventory"
+	"ferrite/httpapi/internal/ops/namedimages"
 	"ferrite/node"
 	"ferrite/node/flowplan"
+	"ferrite/node/inventory"
 	"ferrite/persistence"
 )
 

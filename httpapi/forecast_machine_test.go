@@ -9,10 +9,10 @@ import (
 	"github.com/stretchr/testify/assert"
 
 	"ferrite/httpapi"
-	"ferrite/internal/rootdevice"
-	"ferrite/inventory"
 	"ferrite/node"
 	"ferrite/node/flowplan"
+	"ferrite/node/inventory"
+	"ferrite/node/rootdevice"
 	"ferrite/persistence"
 )
 

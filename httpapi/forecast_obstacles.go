@@ -8,9 +8,9 @@ import (
 
 	"ferrite/httpapi/internal/loss"
 	"ferrite/httpapi/internal/obstacle"
-	"ferrite/inventory"
 	"ferrite/node"
 	"ferrite/node/gate"
+	"ferrite/node/inventory"
 	"ferrite/node/protection"
 )
 

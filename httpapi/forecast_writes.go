@@ -8,8 +8,8 @@ import (
 	"sync"
 	"time"
 
-	"ferrite/inventory"
 	"ferrite/node"
+	"ferrite/node/inventory"
 )
 
 // Bounds of the questions that a dry run puts to BMCs.

@@ -14,7 +14,7 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
-	"ferrite/internal/slow"
+	"ferrite/internal/testkit/slow"
 )
 
 const putMaintenance = "PUT /v1/nodes/" + sampleNode + "/maintenance HTTP/1.1\r\nHost: h\r\n"

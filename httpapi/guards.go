@@ -15,8 +15,8 @@ import (
 	"ferrite/httpapi/internal/ops"
 	"ferrite/httpapi/policy"
 	"ferrite/internal/errcode"
-	"ferrite/inventory"
 	"ferrite/node"
+	"ferrite/node/inventory"
 )
 
 // Guards are the restrictions beside the policy.

@@ -12,9 +12,9 @@ import (
 
 	"github.com/stretchr/testify/assert"
 
-	builtin "ferrite/conductor/drivers"
-	"ferrite/fleet/bulk"
+	builtin "ferrite/cluster/conductor/drivers"
 	"ferrite/httpapi"
+	"ferrite/httpapi/bulk"
 	"ferrite/internal/config"
 	"ferrite/node"
 	"ferrite/persistence"

@@ -16,8 +16,8 @@ import (
 	"ferrite/httpapi/internal/limits"
 	"ferrite/httpapi/internal/replica"
 	"ferrite/httpapi/internal/router"
-	"ferrite/inventory/wire"
 	"ferrite/node"
+	"ferrite/node/inventory/wire"
 )
 
 // Handler answers one request.

@@ -21,8 +21,8 @@ import (
 	"unicode/utf8"
 
 	"ferrite/httpapi"
-	"ferrite/internal/slow"
-	"ferrite/internal/testwait"
+	"ferrite/internal/testkit/slow"
+	"ferrite/internal/testkit/testwait"
 )
 
 // patience is how long a test waits for what must happen; it asserts no time.

@@ -14,11 +14,11 @@ import (
 
 	"ferrite/deploy/instance"
 	"ferrite/httpapi/internal/receipts"
-	"ferrite/internal/clusterversion"
-	"ferrite/inventory"
-	"ferrite/inventory/wire"
 	"ferrite/node"
+	"ferrite/node/inventory"
+	"ferrite/node/inventory/wire"
 	"ferrite/persistence"
+	"ferrite/persistence/clusterversion"
 )
 
 // The handler of a keyed route puts its answer into a receipt before it hands its change over. The writer stores both

@@ -6,8 +6,8 @@ package httpapi
 import (
 	"strings"
 
-	"ferrite/inventory/wire"
 	"ferrite/node"
+	"ferrite/node/inventory/wire"
 	"ferrite/persistence"
 )
 

@@ -9,7 +9,7 @@ import (
 	"strings"
 	"testing"
 
-	"ferrite/inventory"
+	"ferrite/node/inventory"
 	"ferrite/persistence"
 )
 

@@ -8,7 +8,7 @@ import (
 	"slices"
 
 	"ferrite/httpapi/internal/limits"
-	"ferrite/internal/fair"
+	"ferrite/internal/sched/fair"
 	"ferrite/node"
 )
 

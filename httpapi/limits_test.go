@@ -12,7 +12,7 @@ import (
 	"time"
 
 	"ferrite/httpapi"
-	"ferrite/internal/testwait"
+	"ferrite/internal/testkit/testwait"
 )
 
 // counted is what a server has counted by reason, without the zeros.

@@ -10,8 +10,8 @@ import (
 
 	"github.com/stretchr/testify/assert"
 
+	"ferrite/deploy/ramdisklogs/logbundle"
 	"ferrite/httpapi"
-	"ferrite/internal/logbundle"
 	"ferrite/node"
 )
 

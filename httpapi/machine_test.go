@@ -8,8 +8,8 @@ import (
 	"strings"
 	"testing"
 
-	"ferrite/inventory"
 	"ferrite/node"
+	"ferrite/node/inventory"
 )
 
 // TestRAID: PUT states/raid stores what the node then shows; {} clears it.

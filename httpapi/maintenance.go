@@ -9,9 +9,9 @@ import (
 	"net/url"
 
 	"ferrite/httpapi/internal/loss"
-	"ferrite/inventory/selector"
-	"ferrite/inventory/wire"
 	"ferrite/node"
+	"ferrite/node/inventory/selector"
+	"ferrite/node/inventory/wire"
 )
 
 const (

@@ -10,8 +10,8 @@ import (
 	"github.com/stretchr/testify/assert"
 
 	"ferrite/httpapi"
-	"ferrite/internal/clusterversion"
 	"ferrite/node"
+	"ferrite/persistence/clusterversion"
 )
 
 // unfinishedUpgrade is a cluster that may still have members of the previous release.

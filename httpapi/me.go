@@ -11,7 +11,7 @@ import (
 	"ferrite/httpapi/internal/nodefields"
 	"ferrite/httpapi/internal/openapi"
 	"ferrite/httpapi/policy"
-	"ferrite/inventory/wire"
+	"ferrite/node/inventory/wire"
 )
 
 func sessionRoutes() []route {

@@ -10,9 +10,9 @@ import (
 	"strings"
 	"testing"
 
-	"ferrite/internal/slow"
-	"ferrite/inventory/wire"
+	"ferrite/internal/testkit/slow"
 	"ferrite/node"
+	"ferrite/node/inventory/wire"
 )
 
 // scenario is a world with one record of each kind, whose node "n1" is in the given state.

@@ -14,10 +14,10 @@ import (
 	"github.com/google/uuid"
 	"go.yaml.in/yaml/v3"
 
-	"ferrite/internal/textfile"
-	"ferrite/inventory"
-	"ferrite/inventory/wire"
+	"ferrite/internal/text/textfile"
 	"ferrite/node"
+	"ferrite/node/inventory"
+	"ferrite/node/inventory/wire"
 )
 
 // ReadNetworkTraits reads and validates a file in the format of Ironic's trait-based networking.

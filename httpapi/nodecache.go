@@ -8,8 +8,8 @@ import (
 	"slices"
 
 	"ferrite/httpapi/internal/listcache"
-	"ferrite/inventory/wire"
 	"ferrite/node"
+	"ferrite/node/inventory/wire"
 )
 
 // nodeEncoder encodes nodes for this request, from the cache where it can.

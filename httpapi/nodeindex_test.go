@@ -11,7 +11,7 @@ import (
 	"testing"
 
 	"ferrite/httpapi"
-	"ferrite/internal/slow"
+	"ferrite/internal/testkit/slow"
 	"ferrite/node"
 	"ferrite/persistence"
 )

@@ -11,10 +11,10 @@ import (
 	"ferrite/httpapi/internal/listcache"
 	"ferrite/httpapi/internal/openapi"
 	"ferrite/httpapi/policy"
-	"ferrite/internal/prose"
-	"ferrite/internal/redact"
-	"ferrite/inventory/wire"
+	"ferrite/internal/text/prose"
+	"ferrite/internal/text/redact"
 	"ferrite/node"
+	"ferrite/node/inventory/wire"
 )
 
 // filter is one query argument of the node list: its minimum minor and its predicate.

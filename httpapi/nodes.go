@@ -11,12 +11,12 @@ import (
 
 	"github.com/google/uuid"
 
-	"ferrite/httpapi/internal/driverswitch"
 	"ferrite/httpapi/internal/openapi"
-	"ferrite/httpapi/internal/quota"
+	"ferrite/httpapi/internal/ops/driverswitch"
+	"ferrite/httpapi/internal/ops/quota"
 	"ferrite/httpapi/policy"
-	"ferrite/inventory/wire"
 	"ferrite/node"
+	"ferrite/node/inventory/wire"
 )
 
 func nodeRoutes() []route {

@@ -11,8 +11,8 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
-	"ferrite/fleet/bulk"
 	"ferrite/httpapi"
+	"ferrite/httpapi/bulk"
 	"ferrite/node"
 	"ferrite/persistence"
 )

@@ -15,8 +15,8 @@ import (
 	"ferrite/httpapi/internal/listcache"
 	"ferrite/httpapi/internal/openapi"
 	"ferrite/httpapi/internal/router"
-	"ferrite/inventory/wire"
 	"ferrite/node"
+	"ferrite/node/inventory/wire"
 )
 
 // maxGrowth bounds the guess of a page's size, in bytes: one item may be far larger than the others.

@@ -9,9 +9,9 @@ import (
 	"net/http"
 	"time"
 
-	"ferrite/inventory"
-	"ferrite/inventory/wire"
 	"ferrite/node"
+	"ferrite/node/inventory"
+	"ferrite/node/inventory/wire"
 )
 
 // ask sends m to a node's actor and returns its reply as a T.

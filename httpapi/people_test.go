@@ -20,9 +20,9 @@ import (
 	"ferrite/bmc/fake"
 	"ferrite/httpapi"
 	"ferrite/httpapi/internal/auth"
-	"ferrite/internal/sso/ssotest"
-	"ferrite/inventory"
+	"ferrite/httpapi/sso/ssotest"
 	"ferrite/node"
+	"ferrite/node/inventory"
 	"ferrite/persistence"
 	"ferrite/persistence/memory"
 )

@@ -6,12 +6,12 @@ package httpapi
 import (
 	"net/http"
 
-	"ferrite/httpapi/internal/baselinejob"
 	"ferrite/httpapi/internal/loss"
 	"ferrite/httpapi/internal/openapi"
+	"ferrite/httpapi/internal/ops/baselinejob"
 	"ferrite/httpapi/policy"
-	"ferrite/inventory"
 	"ferrite/node"
+	"ferrite/node/inventory"
 )
 
 func planRoutes() []route {

@@ -6,10 +6,10 @@ package httpapi
 import (
 	"net/http"
 
+	"ferrite/httpapi/internal/auth/policyfile"
 	"ferrite/httpapi/internal/openapi"
-	"ferrite/httpapi/internal/policyfile"
 	"ferrite/httpapi/policy"
-	"ferrite/inventory/wire"
+	"ferrite/node/inventory/wire"
 )
 
 // ReadPolicyFiles returns the rules of some files of oslo.policy, the weakest of which comes first.

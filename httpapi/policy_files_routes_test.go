@@ -13,9 +13,9 @@ import (
 
 	"ferrite/httpapi"
 	"ferrite/httpapi/policy"
-	"ferrite/internal/slow"
-	"ferrite/inventory"
+	"ferrite/internal/testkit/slow"
 	"ferrite/node"
+	"ferrite/node/inventory"
 	"ferrite/persistence"
 )
 

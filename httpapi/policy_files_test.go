@@ -14,9 +14,9 @@ import (
 	sdk "ferrite/client"
 	"ferrite/httpapi"
 	"ferrite/httpapi/policy"
-	"ferrite/inventory"
+	"ferrite/internal/openstack/keystone/keystonetest"
 	"ferrite/node"
-	"ferrite/openstack/keystone/keystonetest"
+	"ferrite/node/inventory"
 	"ferrite/persistence"
 )
 

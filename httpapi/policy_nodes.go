@@ -9,9 +9,9 @@ import (
 
 	"ferrite/httpapi/internal/ops"
 	"ferrite/httpapi/policy"
-	"ferrite/inventory"
-	"ferrite/inventory/wire"
 	"ferrite/node"
+	"ferrite/node/inventory"
+	"ferrite/node/inventory/wire"
 )
 
 // authorizeSteps checks the steps of a provision request. runbook is the argument that has led to them; nil = the caller wrote them.

@@ -14,9 +14,9 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"ferrite/httpapi"
-	"ferrite/internal/testwait"
-	"ferrite/inventory"
+	"ferrite/internal/testkit/testwait"
 	"ferrite/node"
+	"ferrite/node/inventory"
 	"ferrite/persistence"
 )
 

@@ -7,8 +7,8 @@ import (
 	"cmp"
 
 	"ferrite/httpapi/policy"
-	"ferrite/inventory"
 	"ferrite/node"
+	"ferrite/node/inventory"
 )
 
 // resourceTarget returns the projects that a resource belongs to.

@@ -15,8 +15,8 @@ import (
 
 	sdk "ferrite/client"
 	"ferrite/httpapi"
-	"ferrite/inventory"
 	"ferrite/node"
+	"ferrite/node/inventory"
 	"ferrite/persistence"
 )
 

@@ -11,7 +11,7 @@ import (
 
 	sdk "ferrite/client"
 	"ferrite/httpapi"
-	"ferrite/inventory"
+	"ferrite/node/inventory"
 	"ferrite/persistence"
 )
 

@@ -13,8 +13,8 @@ import (
 
 	"ferrite/actors"
 	"ferrite/httpapi"
-	"ferrite/openstack/keystone"
-	"ferrite/openstack/keystone/keystonetest"
+	"ferrite/internal/openstack/keystone"
+	"ferrite/internal/openstack/keystone/keystonetest"
 )
 
 // Project blue owns the node "shared" and leases it to green; red owns "private". The port, port group, volumes, allocation and

@@ -9,8 +9,8 @@ import (
 	"reflect"
 	"slices"
 
-	"ferrite/inventory"
-	"ferrite/inventory/wire"
+	"ferrite/node/inventory"
+	"ferrite/node/inventory/wire"
 	"ferrite/persistence"
 )
 

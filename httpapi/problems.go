@@ -16,10 +16,10 @@ import (
 
 	"ferrite/httpapi/internal/openapi"
 	"ferrite/httpapi/policy"
-	"ferrite/internal/prose"
-	"ferrite/inventory/health"
-	"ferrite/inventory/wire"
+	"ferrite/internal/text/prose"
 	"ferrite/node"
+	"ferrite/node/inventory/health"
+	"ferrite/node/inventory/wire"
 )
 
 // Problems is the stored health of the nodes; problems.Board implements it and documents the methods.

@@ -11,8 +11,8 @@ import (
 	"github.com/stretchr/testify/assert"
 
 	"ferrite/httpapi"
-	"ferrite/inventory/health"
 	"ferrite/node"
+	"ferrite/node/inventory/health"
 )
 
 // brokenFans gives each node of a cloud one problem.

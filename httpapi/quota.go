@@ -4,9 +4,9 @@
 package httpapi
 
 import (
-	"ferrite/httpapi/internal/quota"
-	"ferrite/inventory"
+	"ferrite/httpapi/internal/ops/quota"
 	"ferrite/node"
+	"ferrite/node/inventory"
 )
 
 // reserve holds room for a change of a resource.

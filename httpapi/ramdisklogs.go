@@ -10,10 +10,10 @@ import (
 
 	"golang.org/x/sync/semaphore"
 
+	"ferrite/deploy/ramdisklogs/logbundle"
 	"ferrite/httpapi/internal/openapi"
 	"ferrite/httpapi/policy"
 	"ferrite/internal/errcode"
-	"ferrite/internal/logbundle"
 	"ferrite/node"
 )
 

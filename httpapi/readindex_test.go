@@ -12,7 +12,7 @@ import (
 	"time"
 
 	"ferrite/httpapi"
-	"ferrite/internal/testwait"
+	"ferrite/internal/testkit/testwait"
 	"ferrite/node"
 	"ferrite/persistence"
 	"ferrite/persistence/memory"

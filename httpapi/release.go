@@ -12,8 +12,8 @@ import (
 	"ferrite/httpapi/internal/obstacle"
 	"ferrite/httpapi/internal/openapi"
 	"ferrite/httpapi/policy"
-	"ferrite/inventory/wire"
 	"ferrite/node"
+	"ferrite/node/inventory/wire"
 )
 
 // held describes what blocks a node, for the response to a release.

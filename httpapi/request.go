@@ -19,14 +19,14 @@ import (
 	"github.com/valyala/fasthttp"
 
 	"ferrite/httpapi/internal/auth"
+	"ferrite/httpapi/internal/auth/signouts"
 	"ferrite/httpapi/internal/limits"
 	"ferrite/httpapi/internal/listcache"
 	"ferrite/httpapi/internal/receipts"
-	"ferrite/httpapi/internal/signouts"
 	"ferrite/httpapi/policy"
-	"ferrite/inventory/wire"
+	"ferrite/internal/openstack/keystone"
 	"ferrite/node"
-	"ferrite/openstack/keystone"
+	"ferrite/node/inventory/wire"
 )
 
 // request is one request being answered; owned by its connection's goroutine and pooled.

@@ -9,7 +9,7 @@ import (
 	"github.com/stretchr/testify/assert"
 
 	"ferrite/httpapi"
-	"ferrite/inventory"
+	"ferrite/node/inventory"
 	"ferrite/persistence"
 )
 

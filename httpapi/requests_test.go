@@ -14,7 +14,7 @@ import (
 	"time"
 
 	"ferrite/httpapi"
-	"ferrite/internal/fair"
+	"ferrite/internal/sched/fair"
 	"ferrite/node"
 )
 

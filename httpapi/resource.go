@@ -15,9 +15,9 @@ import (
 	"ferrite/httpapi/internal/receipts"
 	"ferrite/httpapi/internal/watch"
 	"ferrite/httpapi/policy"
-	"ferrite/inventory"
-	"ferrite/inventory/wire"
 	"ferrite/node"
+	"ferrite/node/inventory"
+	"ferrite/node/inventory/wire"
 	"ferrite/persistence"
 )
 

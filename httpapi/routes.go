@@ -13,8 +13,8 @@ import (
 	"ferrite/httpapi/internal/router"
 	"ferrite/httpapi/policy"
 	"ferrite/internal/errcode"
-	"ferrite/inventory/wire"
 	"ferrite/node"
+	"ferrite/node/inventory/wire"
 )
 
 // hidden selects the error for a request whose microversion is older than the route's.

@@ -15,8 +15,8 @@ import (
 	"time"
 
 	"ferrite/httpapi"
-	"ferrite/inventory"
 	"ferrite/node"
+	"ferrite/node/inventory"
 	"ferrite/persistence"
 )
 

@@ -8,9 +8,9 @@ import (
 
 	"ferrite/deploy/instance"
 	"ferrite/httpapi/internal/openapi"
-	"ferrite/inventory"
-	"ferrite/inventory/wire"
 	"ferrite/node"
+	"ferrite/node/inventory"
+	"ferrite/node/inventory/wire"
 )
 
 // deploymentSchema requires no image, because a rebuild and an installer need none.

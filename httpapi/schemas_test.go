@@ -11,8 +11,8 @@ import (
 	"github.com/stretchr/testify/assert"
 
 	"ferrite/httpapi/internal/openapi"
-	"ferrite/inventory"
-	"ferrite/inventory/hardware"
+	"ferrite/node/inventory"
+	"ferrite/node/inventory/hardware"
 )
 
 func TestOpenAPIDescribesAllThatAJobTakes(t *testing.T) {

@@ -12,10 +12,10 @@ import (
 	"ferrite/httpapi/internal/ops"
 	"ferrite/httpapi/policy"
 	"ferrite/internal/errcode"
-	"ferrite/inventory"
-	"ferrite/inventory/selector"
-	"ferrite/inventory/wire"
 	"ferrite/node"
+	"ferrite/node/inventory"
+	"ferrite/node/inventory/selector"
+	"ferrite/node/inventory/wire"
 )
 
 // fieldsFor returns the fields of package selector as a caller may read them.

@@ -21,14 +21,14 @@ import (
 	"ferrite/httpapi/internal/listcache"
 	"ferrite/httpapi/internal/nodefields"
 	"ferrite/httpapi/internal/ops"
-	"ferrite/httpapi/internal/quota"
+	"ferrite/httpapi/internal/ops/quota"
 	"ferrite/httpapi/internal/replica"
 	"ferrite/httpapi/internal/router"
 	"ferrite/httpapi/internal/watch"
 	"ferrite/httpapi/policy"
-	"ferrite/inventory"
-	"ferrite/inventory/hardware"
 	"ferrite/node"
+	"ferrite/node/inventory"
+	"ferrite/node/inventory/hardware"
 )
 
 // Server is the API of one conductor.

@@ -13,9 +13,9 @@ import (
 	"ferrite/httpapi/internal/openapi"
 	"ferrite/httpapi/policy"
 	"ferrite/internal/errcode"
-	"ferrite/internal/prose"
-	"ferrite/inventory/wire"
+	"ferrite/internal/text/prose"
 	"ferrite/node"
+	"ferrite/node/inventory/wire"
 )
 
 const provisionPath = "/nodes/{node}/states/provision"

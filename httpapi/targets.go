@@ -9,8 +9,8 @@ import (
 	"ferrite/httpapi/internal/nodefields"
 	"ferrite/httpapi/internal/openapi"
 	"ferrite/httpapi/internal/ops"
-	"ferrite/inventory/wire"
 	"ferrite/node"
+	"ferrite/node/inventory/wire"
 )
 
 func targetRoutes() []route {

@@ -10,8 +10,8 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
-	"ferrite/internal/hostaddr"
 	"ferrite/node"
+	"ferrite/node/inventory/hostaddr"
 )
 
 const targetsPath = "/v1/x/prometheus/targets?"

@@ -12,9 +12,9 @@ import (
 
 	"ferrite/httpapi/internal/openapi"
 	"ferrite/httpapi/policy"
-	"ferrite/internal/wording"
-	"ferrite/inventory"
+	"ferrite/internal/text/wording"
 	"ferrite/node"
+	"ferrite/node/inventory"
 	"ferrite/persistence"
 )
 

@@ -11,12 +11,12 @@ import (
 	"strings"
 	"time"
 
-	"ferrite/httpapi/internal/apitoken"
 	"ferrite/httpapi/internal/auth"
+	"ferrite/httpapi/internal/auth/apitoken"
 	"ferrite/httpapi/internal/openapi"
 	"ferrite/httpapi/policy"
-	"ferrite/internal/prose"
-	"ferrite/internal/tokentext"
+	"ferrite/httpapi/tokentext"
+	"ferrite/internal/text/prose"
 	"ferrite/node"
 )
 

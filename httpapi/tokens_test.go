@@ -21,7 +21,7 @@ import (
 	"ferrite/bmc/fake"
 	sdk "ferrite/client"
 	"ferrite/httpapi"
-	"ferrite/internal/testwait"
+	"ferrite/internal/testkit/testwait"
 	"ferrite/node"
 	"ferrite/persistence"
 	"ferrite/persistence/memory"

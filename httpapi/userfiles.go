@@ -6,8 +6,8 @@ package httpapi
 import (
 	"context"
 
+	"ferrite/httpapi/internal/auth/userfiles"
 	"ferrite/httpapi/internal/openapi"
-	"ferrite/httpapi/internal/userfiles"
 	"ferrite/httpapi/policy"
 )
 

@@ -12,9 +12,9 @@ import (
 	"ferrite/httpapi/internal/openapi"
 	"ferrite/httpapi/policy"
 	"ferrite/internal/errcode"
-	"ferrite/inventory"
-	"ferrite/inventory/wire"
 	"ferrite/node"
+	"ferrite/node/inventory"
+	"ferrite/node/inventory/wire"
 	"ferrite/persistence"
 )
 

@@ -14,8 +14,8 @@ import (
 
 	"ferrite/bmc"
 	"ferrite/httpapi"
-	"ferrite/inventory"
 	"ferrite/node"
+	"ferrite/node/inventory"
 )
 
 // TestVIFs covers a network interface that stores VIFs and one that discards them.

@@ -13,8 +13,8 @@ import (
 
 	"ferrite/httpapi/internal/openapi"
 	"ferrite/httpapi/policy"
-	"ferrite/inventory/wire"
 	"ferrite/node"
+	"ferrite/node/inventory/wire"
 )
 
 const maxMediaURL = 4096

@@ -16,8 +16,8 @@ import (
 	"ferrite/httpapi/internal/openapi"
 	"ferrite/httpapi/internal/socket"
 	"ferrite/httpapi/policy"
-	"ferrite/inventory/wire"
 	"ferrite/node"
+	"ferrite/node/inventory/wire"
 )
 
 // vncPath is where noVNC clients expect the WebSocket.

@@ -14,8 +14,8 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"ferrite/httpapi"
-	"ferrite/inventory"
 	"ferrite/node"
+	"ferrite/node/inventory"
 	"ferrite/persistence"
 )
 

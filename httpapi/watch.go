@@ -18,9 +18,9 @@ import (
 	"ferrite/httpapi/internal/socket"
 	"ferrite/httpapi/internal/watch"
 	"ferrite/httpapi/policy"
-	"ferrite/inventory"
-	"ferrite/inventory/wire"
 	"ferrite/node"
+	"ferrite/node/inventory"
+	"ferrite/node/inventory/wire"
 	"ferrite/persistence"
 )
 

@@ -6,7 +6,7 @@ package node
 import (
 	"time"
 
-	"ferrite/internal/redact"
+	"ferrite/internal/text/redact"
 )
 
 // BIOSSetting is a setting of a machine's BIOS. Fields that the driver does not know are zero or nil.

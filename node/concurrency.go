@@ -6,7 +6,7 @@ package node
 import (
 	"cmp"
 
-	"ferrite/internal/prose"
+	"ferrite/internal/text/prose"
 )
 
 // FlowLimit bounds how many nodes of the cluster may be in some provision states (spec fsm.json concurrency).

@@ -6,7 +6,7 @@ package node
 import (
 	"slices"
 
-	"ferrite/internal/rootdevice"
+	"ferrite/node/rootdevice"
 )
 
 // Disks is a DiskList in a packed form. The zero value says that no agent has listed the machine's disks.

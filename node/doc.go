@@ -3,6 +3,9 @@
 
 // Package node holds the record of one bare metal node, and the vocabulary of everything that works on it.
 //
+// This folder holds all that Ferrite knows and decides about nodes without asking anybody: the rules, what hangs on a node
+// (inventory), and the reading of lists of machines (enroll).
+//
 // # Usage
 //
 // The packages below this folder build on each other in this order, and the compiler keeps that direction:

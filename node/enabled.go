@@ -8,7 +8,7 @@ import (
 	"slices"
 	"strings"
 
-	"ferrite/internal/prose"
+	"ferrite/internal/text/prose"
 )
 
 // Refuses returns an error unless these interfaces of the node are enabled. enabled_hardware_types and enabled_X_interfaces also apply

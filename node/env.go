@@ -67,7 +67,7 @@ type Policy struct {
 	Valid                time.Duration // S9: how long a permit lasts
 }
 
-// NewPolicy returns a Policy without settings and drivers: config.Defaults and package conductor/drivers fill those in.
+// NewPolicy returns a Policy without settings and drivers: config.Defaults and package cluster/conductor/drivers fill those in.
 func NewPolicy() Policy { return Policy{Valid: 10 * time.Second} }
 
 // Facts is what the node's driver says about it, computed by the caller before Step: pure, without asking the BMC.

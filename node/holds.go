@@ -8,7 +8,7 @@ import (
 	"slices"
 	"strings"
 
-	"ferrite/internal/redact"
+	"ferrite/internal/text/redact"
 )
 
 // A node is in maintenance for as long as it has a hold (G3). Only this file writes Maintenance, MaintenanceReason, Fault and

@@ -10,7 +10,7 @@ import (
 	"strconv"
 	"time"
 
-	"ferrite/internal/redact"
+	"ferrite/internal/text/redact"
 )
 
 // OutlastsAbort reports whether a paused operation waits for a step that an abort must not interrupt. The operation may be nil.

@@ -8,7 +8,7 @@ import (
 	"fmt"
 	"strings"
 
-	"ferrite/internal/redact"
+	"ferrite/internal/text/redact"
 )
 
 // ResolvedImage is what the request for a deployment has found at image_source: a disk image in a registry, or else a compressed file.

@@ -7,7 +7,7 @@ import (
 	"maps"
 	"slices"
 
-	"ferrite/internal/redact"
+	"ferrite/internal/text/redact"
 )
 
 // Masked is what a secret looks like to a reader (spec api-rules.md rule 9).

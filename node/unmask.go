@@ -9,7 +9,7 @@ import (
 	"slices"
 	"strings"
 
-	"ferrite/internal/redact"
+	"ferrite/internal/text/redact"
 )
 
 // Unmask puts the secrets of a stored JSON value back into one that a client has read, edited and written back, and reports whether there

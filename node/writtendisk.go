@@ -7,7 +7,7 @@ import (
 	"crypto/sha256"
 	"fmt"
 
-	"ferrite/internal/rootdevice"
+	"ferrite/node/rootdevice"
 )
 
 // DeployedKey is the key of driver_internal_info with what the last image has made of the disk: the sizes of partitions, as in Ironic,

@@ -8,7 +8,7 @@ import (
 	"strings"
 	"sync"
 
-	"ferrite/internal/jsontext"
+	"ferrite/internal/text/jsontext"
 	"ferrite/node"
 )
 

@@ -16,9 +16,9 @@ import (
 
 	"pgregory.net/rapid"
 
-	"ferrite/internal/slow"
-	"ferrite/inventory"
+	"ferrite/internal/testkit/slow"
 	"ferrite/node"
+	"ferrite/node/inventory"
 )
 
 // spec is test/ironic/notifications.json, the list that Ironic's code was read into.

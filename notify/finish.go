@@ -10,7 +10,7 @@ import (
 
 	"github.com/google/uuid"
 
-	"ferrite/internal/jsontext"
+	"ferrite/internal/text/jsontext"
 	"ferrite/node"
 )
 

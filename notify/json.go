@@ -10,7 +10,7 @@ import (
 	"slices"
 	"strconv"
 
-	"ferrite/internal/redact"
+	"ferrite/internal/text/redact"
 	"ferrite/node"
 )
 

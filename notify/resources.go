@@ -9,8 +9,8 @@ import (
 	"slices"
 	"time"
 
-	"ferrite/inventory"
 	"ferrite/node"
+	"ferrite/node/inventory"
 )
 
 // The payloads of resources other than nodes.

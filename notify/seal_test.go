@@ -6,7 +6,7 @@ package notify
 import (
 	"testing"
 
-	"ferrite/internal/testwait"
+	"ferrite/internal/testkit/testwait"
 )
 
 func TestMatches(t *testing.T) {

@@ -9,8 +9,8 @@ import (
 	"sync"
 	"time"
 
-	"ferrite/internal/jsontext"
-	"ferrite/internal/redact"
+	"ferrite/internal/text/jsontext"
+	"ferrite/internal/text/redact"
 	"ferrite/node"
 )
 

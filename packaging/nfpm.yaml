@@ -38,7 +38,7 @@ contents:
   - {src: packaging/drivers/fence, dst: /usr/share/ferrite/drivers/fence, file_info: {mode: 0755}}
   - {src: packaging/haproxy.cfg, dst: /usr/share/ferrite/haproxy.cfg, file_info: {mode: 0644}}
   - {src: packaging/grafana/dashboards.yaml, dst: /usr/share/ferrite/grafana/dashboards.yaml, file_info: {mode: 0644}}
-  - {src: web/third_party/**/LICENSE*, dst: /usr/share/doc/ferrite/licenses, file_info: {mode: 0644}}
+  - {src: httpapi/web/third_party/**/LICENSE*, dst: /usr/share/doc/ferrite/licenses, file_info: {mode: 0644}}
   - {src: NOTICE, dst: /usr/share/doc/ferrite/NOTICE, file_info: {mode: 0644}}
 rpm:
   buildhost: reproducible

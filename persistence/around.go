@@ -4,8 +4,8 @@
 package persistence
 
 import (
-	"ferrite/inventory"
 	"ferrite/node"
+	"ferrite/node/inventory"
 )
 
 // AroundMachine returns the records that an agent's report is compared with: the node's ports, and who has other ports.

@@ -6,8 +6,8 @@ package persistence
 import (
 	"sync"
 
-	"ferrite/inventory"
 	"ferrite/node"
+	"ferrite/node/inventory"
 )
 
 // BIOSReader can read the BIOS settings of many nodes several times as fast as Get.

@@ -4,7 +4,7 @@
 package persistence
 
 import (
-	"ferrite/inventory"
+	"ferrite/node/inventory"
 )
 
 // DiskReader is a Reader that can decode the disks of an inventory, or other members, without the rest, which is about ten times as large.

@@ -9,8 +9,8 @@ import (
 	"slices"
 	"time"
 
-	"ferrite/inventory"
 	"ferrite/node"
+	"ferrite/node/inventory"
 )
 
 // Kind is the sort of a record.

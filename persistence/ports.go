@@ -4,8 +4,8 @@
 package persistence
 
 import (
-	"ferrite/inventory"
 	"ferrite/node"
+	"ferrite/node/inventory"
 )
 
 // PortSearcher is a Reader that keeps its ports packed, and searches them without unpacking each. Its methods do what the functions of

@@ -6,8 +6,8 @@ package persistence
 import (
 	"time"
 
-	"ferrite/inventory"
 	"ferrite/node"
+	"ferrite/node/inventory"
 )
 
 const receiptContent = "secret" // the store seals the value under this key (node.SecretKey)

@@ -8,7 +8,7 @@ import (
 	"io"
 	"time"
 
-	"ferrite/internal/fair"
+	"ferrite/internal/sched/fair"
 	"ferrite/node"
 )
 

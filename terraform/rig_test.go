@@ -27,8 +27,8 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"ferrite/client"
-	"ferrite/internal/launch"
-	"ferrite/internal/testwait"
+	"ferrite/internal/host/launch"
+	"ferrite/internal/testkit/testwait"
 )
 
 const patience = 3 * time.Minute

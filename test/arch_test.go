@@ -9,9 +9,9 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"ferrite/internal/cpuarch/archtest"
-	"ferrite/internal/testwait"
-	"ferrite/sim/agents"
+	"ferrite/internal/host/cpuarch/archtest"
+	"ferrite/internal/sim/agents"
+	"ferrite/internal/testkit/testwait"
 )
 
 func TestAnARM64NodeIsToldWhatToSet(t *testing.T) {

@@ -16,7 +16,7 @@ import (
 	"sync/atomic"
 	"testing"
 
-	"ferrite/internal/testwait"
+	"ferrite/internal/testkit/testwait"
 )
 
 // command runs ferrite to its end and returns its output and its exit code.

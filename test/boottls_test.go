@@ -18,7 +18,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"ferrite/internal/testwait"
+	"ferrite/internal/testkit/testwait"
 )
 
 // client trusts only this authority.

@@ -15,7 +15,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	apiclient "ferrite/client"
-	"ferrite/internal/testwait"
+	"ferrite/internal/testkit/testwait"
 )
 
 // TestJobRebootsEachMachineOnce kills the conductor that runs a job while machines reboot (J1). The BMCs count the commands.

@@ -12,7 +12,7 @@ import (
 	"strings"
 	"testing"
 
-	"ferrite/internal/testwait"
+	"ferrite/internal/testkit/testwait"
 )
 
 const cli = "/usr/bin/baremetal"

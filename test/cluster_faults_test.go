@@ -16,7 +16,7 @@ import (
 	"testing"
 	"time"
 
-	"ferrite/internal/testwait"
+	"ferrite/internal/testkit/testwait"
 )
 
 // crew is a group of writers: each repeatedly changes its own node and tracks what was sent and acknowledged.

@@ -8,7 +8,7 @@ import (
 	"net/http"
 	"testing"
 
-	"ferrite/internal/testwait"
+	"ferrite/internal/testkit/testwait"
 )
 
 const ramdiskJourney = "ramdisk deployment"

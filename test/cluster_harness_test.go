@@ -26,9 +26,9 @@ import (
 	"github.com/nats-io/nats.go"
 	"github.com/stretchr/testify/require"
 
-	"ferrite/internal/launch"
-	"ferrite/internal/launch/launchtest"
-	"ferrite/internal/testwait"
+	"ferrite/internal/host/launch"
+	"ferrite/internal/host/launch/launchtest"
+	"ferrite/internal/testkit/testwait"
 )
 
 // ensemble is several conductors that are one cluster, each a process of its own.

@@ -23,7 +23,7 @@ import (
 	"testing"
 
 	"ferrite/internal/diskimage"
-	"ferrite/internal/testwait"
+	"ferrite/internal/testkit/testwait"
 )
 
 // imageSite is a yard whose conductors each have their own boot_url, behind a proxy that holds transfers until one conductor is killed.

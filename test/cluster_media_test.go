@@ -10,7 +10,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"ferrite/internal/testwait"
+	"ferrite/internal/testkit/testwait"
 )
 
 // mediaPasses are the further passes of a flow with a virtual CD: ISO image, token, insert and eject.

@@ -13,7 +13,7 @@ import (
 	"syscall"
 	"testing"
 
-	"ferrite/internal/testwait"
+	"ferrite/internal/testkit/testwait"
 )
 
 // deed is an operation that is in progress when its owner fails.

@@ -14,7 +14,7 @@ import (
 	"syscall"
 	"time"
 
-	"ferrite/internal/testwait"
+	"ferrite/internal/testkit/testwait"
 )
 
 // machine is a simulated machine, its node, and all that its one user asked of it.

@@ -18,7 +18,7 @@ import (
 	"testing"
 	"time"
 
-	"ferrite/internal/testwait"
+	"ferrite/internal/testkit/testwait"
 	"ferrite/test/internal/rig"
 )
 

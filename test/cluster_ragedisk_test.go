@@ -14,7 +14,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"ferrite/internal/testwait"
+	"ferrite/internal/testkit/testwait"
 )
 
 // hangDisk freezes the disk of a conductor, which is the leader the first time and every other time after that. The others must go on.

@@ -13,8 +13,8 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	switches "ferrite/internal/netfault"
-	"ferrite/internal/testwait"
+	switches "ferrite/internal/testkit/netfault"
+	"ferrite/internal/testkit/testwait"
 )
 
 // quietBlows leave every conductor alive and in the log.

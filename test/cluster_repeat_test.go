@@ -21,9 +21,9 @@ import (
 	"github.com/stretchr/testify/require"
 
 	apiclient "ferrite/client"
-	"ferrite/internal/ctxtime"
-	"ferrite/internal/slow"
-	"ferrite/internal/testwait"
+	"ferrite/internal/sched/ctxtime"
+	"ferrite/internal/testkit/slow"
+	"ferrite/internal/testkit/testwait"
 	"ferrite/node"
 )
 

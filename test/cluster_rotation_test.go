@@ -14,11 +14,11 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"ferrite/internal/testwait"
-	"ferrite/sim"
-	"ferrite/sim/agents"
-	"ferrite/sim/redfish"
-	"ferrite/sim/simtest"
+	"ferrite/internal/sim"
+	"ferrite/internal/sim/agents"
+	"ferrite/internal/sim/redfish"
+	"ferrite/internal/sim/simtest"
+	"ferrite/internal/testkit/testwait"
 )
 
 // The machines of a workshop. The work on the first two ends after the rotation, and the others meet the restore.

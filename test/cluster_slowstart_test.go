@@ -13,7 +13,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"ferrite/internal/testwait"
+	"ferrite/internal/testkit/testwait"
 )
 
 // withSlowSyncs is a command that delays each sync of the program that follows it. That keeps the process id.

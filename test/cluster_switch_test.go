@@ -18,7 +18,7 @@ import (
 	"testing"
 	"time"
 
-	switches "ferrite/internal/netfault"
+	switches "ferrite/internal/testkit/netfault"
 )
 
 // switchVariable asks for the switch where there could be namespaces.

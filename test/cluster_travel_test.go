@@ -15,7 +15,7 @@ import (
 	"testing"
 	"time"
 
-	"ferrite/internal/testwait"
+	"ferrite/internal/testkit/testwait"
 )
 
 // traveller is a machine of the conductor that is to be lost.

@@ -14,7 +14,7 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
-	"ferrite/internal/testwait"
+	"ferrite/internal/testkit/testwait"
 )
 
 // TestClusterDeploysOutliveTheAgentsOnlyAddress has no balancer. The conductor that has booted all machines is lost while they write their

@@ -15,7 +15,7 @@ import (
 	"strings"
 	"testing"
 
-	"ferrite/internal/testwait"
+	"ferrite/internal/testkit/testwait"
 )
 
 // text is what a conductor answers to a plain request.

@@ -18,8 +18,8 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
-	"ferrite/internal/launch"
-	"ferrite/internal/testwait"
+	"ferrite/internal/host/launch"
+	"ferrite/internal/testkit/testwait"
 )
 
 // N4: a user types in a real terminal, through a conductor that does not own the node, while the owner is killed.

@@ -11,7 +11,7 @@ import (
 	"syscall"
 	"testing"
 
-	"ferrite/internal/testwait"
+	"ferrite/internal/testkit/testwait"
 )
 
 var confirmed = regexp.MustCompile(`(?m)^conductor_power_sync_match_total (\d+)`)

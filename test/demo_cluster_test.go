@@ -12,7 +12,7 @@ import (
 	"syscall"
 	"testing"
 
-	"ferrite/internal/testwait"
+	"ferrite/internal/testkit/testwait"
 )
 
 // A demo with several conductors: one that is killed from elsewhere is reported, a demo that is killed itself leaves no

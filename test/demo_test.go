@@ -12,8 +12,8 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"ferrite/internal/slow"
-	"ferrite/internal/testwait"
+	"ferrite/internal/testkit/slow"
+	"ferrite/internal/testkit/testwait"
 )
 
 // The commands that the demo suggests work, and so do inspection and deployment with both protocols.

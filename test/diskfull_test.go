@@ -15,7 +15,7 @@ import (
 	"syscall"
 	"testing"
 
-	"ferrite/internal/testwait"
+	"ferrite/internal/testkit/testwait"
 )
 
 // smallDisk makes a site whose data folder is on a small disk of its own, in memory.

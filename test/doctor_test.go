@@ -13,7 +13,7 @@ import (
 	"syscall"
 	"testing"
 
-	"ferrite/internal/testwait"
+	"ferrite/internal/testkit/testwait"
 )
 
 // finding is one of "ferrite doctor -o json".

@@ -22,9 +22,9 @@ import (
 	"github.com/stretchr/testify/require"
 	"golang.org/x/crypto/bcrypt"
 
-	"ferrite/internal/launch"
-	"ferrite/internal/launch/launchtest"
-	"ferrite/internal/testwait"
+	"ferrite/internal/host/launch"
+	"ferrite/internal/host/launch/launchtest"
+	"ferrite/internal/testkit/testwait"
 )
 
 // startDropbear serves a console that answers in capitals until it reads "quit". It returns its new host key.

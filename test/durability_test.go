@@ -17,7 +17,7 @@ import (
 	"syscall"
 	"testing"
 
-	"ferrite/internal/testwait"
+	"ferrite/internal/testkit/testwait"
 	"ferrite/notify/embedded"
 	"ferrite/test/internal/rig"
 )

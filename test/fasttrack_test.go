@@ -10,9 +10,9 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"ferrite/internal/slow"
-	"ferrite/internal/testwait"
-	"ferrite/sim/agents"
+	"ferrite/internal/sim/agents"
+	"ferrite/internal/testkit/slow"
+	"ferrite/internal/testkit/testwait"
 )
 
 func TestFastTrackBootsOnceAcrossARestart(t *testing.T) {

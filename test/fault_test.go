@@ -8,8 +8,8 @@ import (
 	"net/http"
 	"testing"
 
-	"ferrite/internal/testwait"
-	"ferrite/sim"
+	"ferrite/internal/sim"
+	"ferrite/internal/testkit/testwait"
 )
 
 // TestFaultyFleet runs a fleet in which many BMCs are faulty. None of them may harm the others, the

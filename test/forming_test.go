@@ -19,8 +19,8 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
-	"ferrite/internal/testwait"
-	"ferrite/internal/textfile"
+	"ferrite/internal/testkit/testwait"
+	"ferrite/internal/text/textfile"
 )
 
 // formed is the output of "ferrite cluster init" for loopback hosts, moved to free ports.

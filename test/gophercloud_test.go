@@ -22,7 +22,7 @@ import (
 	"github.com/stretchr/testify/require"
 	"golang.org/x/crypto/bcrypt"
 
-	"ferrite/openstack/keystone/keystonetest"
+	"ferrite/internal/openstack/keystone/keystonetest"
 )
 
 // TestGophercloud runs gophercloud's own acceptance packages, in the version that go.mod names, each against a fresh conductor.

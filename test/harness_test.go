@@ -26,9 +26,9 @@ import (
 	"github.com/nats-io/nats.go"
 	"github.com/stretchr/testify/require"
 
-	"ferrite/internal/launch"
-	"ferrite/internal/launch/launchtest"
-	"ferrite/internal/testwait"
+	"ferrite/internal/host/launch"
+	"ferrite/internal/host/launch/launchtest"
+	"ferrite/internal/testkit/testwait"
 )
 
 // binary is the ferrite under test: FERRITE_BIN, or one built here.

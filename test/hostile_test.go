@@ -18,7 +18,7 @@ import (
 	"testing"
 	"time"
 
-	"ferrite/internal/testwait"
+	"ferrite/internal/testkit/testwait"
 )
 
 // from opens a raw connection to the API from a loopback address.

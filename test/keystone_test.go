@@ -14,7 +14,7 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
-	"ferrite/openstack/keystone/keystonetest"
+	"ferrite/internal/openstack/keystone/keystonetest"
 )
 
 // newKeystoneSite starts a conductor that validates tokens, and lists it in the catalog.

@@ -11,7 +11,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"ferrite/openstack/keystone/keystonetest"
+	"ferrite/internal/openstack/keystone/keystonetest"
 )
 
 // keystoneSite is a conductor whose callers come from a simulated Keystone.

@@ -16,7 +16,7 @@ import (
 	"sync/atomic"
 	"testing"
 
-	"ferrite/internal/testwait"
+	"ferrite/internal/testkit/testwait"
 )
 
 // rss is the anonymous resident memory of the process in bytes.

@@ -10,7 +10,7 @@ import (
 	"strings"
 	"testing"
 
-	"ferrite/internal/testwait"
+	"ferrite/internal/testkit/testwait"
 )
 
 // TestPasswordRotation changes a BMC's password: too early it is refused and nothing changes, afterwards it is taken.

@@ -9,7 +9,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"ferrite/sim/agents"
+	"ferrite/internal/sim/agents"
 )
 
 // Neither a port nor the BMC's address tells which node the inventory belongs to.

@@ -19,10 +19,10 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"ferrite/internal/diskimage"
-	"ferrite/internal/testwait"
-	"ferrite/sim"
-	"ferrite/sim/agents"
-	"ferrite/sim/simtest"
+	"ferrite/internal/sim"
+	"ferrite/internal/sim/agents"
+	"ferrite/internal/sim/simtest"
+	"ferrite/internal/testkit/testwait"
 )
 
 // bootSite is a conductor with a boot server, and one machine with a Redfish BMC.

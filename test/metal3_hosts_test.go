@@ -21,11 +21,11 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"ferrite/internal/diskimage"
-	"ferrite/internal/slow"
-	"ferrite/internal/testwait"
-	"ferrite/sim"
-	"ferrite/sim/agents"
-	"ferrite/sim/simtest"
+	"ferrite/internal/sim"
+	"ferrite/internal/sim/agents"
+	"ferrite/internal/sim/simtest"
+	"ferrite/internal/testkit/slow"
+	"ferrite/internal/testkit/testwait"
 )
 
 // metal3Machine is a host of the operator with a simulated machine behind it.

@@ -24,8 +24,8 @@ import (
 	"github.com/nats-io/nats.go"
 	"github.com/nats-io/nats.go/jetstream"
 
-	"ferrite/internal/launch"
-	"ferrite/internal/testwait"
+	"ferrite/internal/host/launch"
+	"ferrite/internal/testkit/testwait"
 )
 
 // natsVariable makes this test binary a NATS server: its port, and with a comma the folder of its streams. So it can be

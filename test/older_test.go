@@ -19,10 +19,10 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"ferrite/internal/diskimage"
-	"ferrite/internal/slow"
-	"ferrite/internal/testwait"
+	"ferrite/internal/sim"
+	"ferrite/internal/testkit/slow"
+	"ferrite/internal/testkit/testwait"
 	"ferrite/persistence/datadir"
-	"ferrite/sim"
 )
 
 // loneYard is one conductor with machines that boot agents.

@@ -13,7 +13,7 @@ import (
 	"syscall"
 	"testing"
 
-	"ferrite/internal/testwait"
+	"ferrite/internal/testkit/testwait"
 )
 
 // enroll makes a manageable ipmi node on a BMC of the farm.

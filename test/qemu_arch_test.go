@@ -12,7 +12,7 @@ import (
 	"testing"
 	"time"
 
-	"ferrite/internal/testwait"
+	"ferrite/internal/testkit/testwait"
 
 	"github.com/stretchr/testify/require"
 )

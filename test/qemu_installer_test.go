@@ -12,7 +12,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"ferrite/internal/testwait"
+	"ferrite/internal/testkit/testwait"
 )
 
 // The preseed file makes the call if it and the kernel arguments have the same host name. A second boot then gets no installer.

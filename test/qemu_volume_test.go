@@ -13,8 +13,8 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"ferrite/internal/testwait"
-	"ferrite/sim/simcloud"
+	"ferrite/internal/sim/simcloud"
+	"ferrite/internal/testkit/testwait"
 )
 
 // bootSector copies the first 16 bytes of the second disk to the serial port, and halts.

@@ -23,8 +23,8 @@ import (
 
 	apiclient "ferrite/client"
 	"ferrite/internal/diskimage"
-	"ferrite/internal/testwait"
-	"ferrite/sim/agents"
+	"ferrite/internal/sim/agents"
+	"ferrite/internal/testkit/testwait"
 )
 
 // inventedDisks are a boot disk, a data disk, an SD card without a serial number, and two volumes with that of their controller.

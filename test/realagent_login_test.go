@@ -15,9 +15,9 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"ferrite/internal/testwait"
-	"ferrite/sim"
-	"ferrite/sim/simtest"
+	"ferrite/internal/sim"
+	"ferrite/internal/sim/simtest"
+	"ferrite/internal/testkit/testwait"
 )
 
 // firstRack is the host that FIRST-LOGIN.md begins with, inside the current folder.

@@ -16,7 +16,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"ferrite/sim"
+	"ferrite/internal/sim"
 )
 
 // emulated is the machine behind a simulated BMC: qemu runs while the BMC has the power on. It has one network card on the tap device

@@ -23,9 +23,9 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"ferrite/internal/testwait"
-	"ferrite/sim"
-	"ferrite/sim/simtest"
+	"ferrite/internal/sim"
+	"ferrite/internal/sim/simtest"
+	"ferrite/internal/testkit/testwait"
 	"ferrite/test/internal/rig"
 )
 

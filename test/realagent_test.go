@@ -17,7 +17,7 @@ import (
 	"github.com/GehirnInc/crypt/sha256_crypt"
 	"github.com/stretchr/testify/require"
 
-	"ferrite/sim/simtest"
+	"ferrite/internal/sim/simtest"
 )
 
 // What the installed system prints: the text of a file in its image, and the user data of its config drive.

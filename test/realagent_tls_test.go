@@ -17,7 +17,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"ferrite/sim/simtest"
+	"ferrite/internal/sim/simtest"
 )
 
 // The conductors' TLS listeners as the guest sees them.

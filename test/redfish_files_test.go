@@ -19,8 +19,8 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"ferrite/internal/testwait"
-	"ferrite/sim/redfish"
+	"ferrite/internal/sim/redfish"
+	"ferrite/internal/testkit/testwait"
 )
 
 const firmwareBytes = "\x1f\x8b looks like gzip, which no disk image may be"

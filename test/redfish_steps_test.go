@@ -13,8 +13,8 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"ferrite/internal/testwait"
-	"ferrite/sim/redfish"
+	"ferrite/internal/sim/redfish"
+	"ferrite/internal/testkit/testwait"
 )
 
 // cleanWith starts a manual cleaning without a ramdisk.

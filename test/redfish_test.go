@@ -14,10 +14,10 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"ferrite/internal/testwait"
-	"ferrite/sim"
-	"ferrite/sim/redfish"
-	"ferrite/sim/simtest"
+	"ferrite/internal/sim"
+	"ferrite/internal/sim/redfish"
+	"ferrite/internal/sim/simtest"
+	"ferrite/internal/testkit/testwait"
 )
 
 // expect makes a request that must be answered with a status.

@@ -11,7 +11,7 @@ import (
 	"strings"
 	"testing"
 
-	"ferrite/internal/testwait"
+	"ferrite/internal/testkit/testwait"
 )
 
 // TestRelease gets a node back whose BMC carries out commands and then says nothing: its operation is ended by force, the

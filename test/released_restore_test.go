@@ -12,8 +12,8 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
-	"ferrite/sim"
-	"ferrite/sim/simtest"
+	"ferrite/internal/sim"
+	"ferrite/internal/sim/simtest"
 )
 
 // The restore of a release's backup names the work that is open and continues none of it, and a machine's first reading switches nothing.

@@ -23,8 +23,8 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"ferrite/internal/testwait"
-	"ferrite/sim/simtest"
+	"ferrite/internal/sim/simtest"
+	"ferrite/internal/testkit/testwait"
 )
 
 // releasedData lays the data of a release out: a folder, a backup of it, and the folders of three members.

@@ -12,7 +12,7 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
-	"ferrite/conductor/clusterkey"
+	"ferrite/cluster/clusterkey"
 	"ferrite/node"
 	"ferrite/persistence"
 	"ferrite/persistence/seal"

@@ -13,7 +13,7 @@ import (
 	"testing"
 	"time"
 
-	"ferrite/internal/testwait"
+	"ferrite/internal/testkit/testwait"
 )
 
 func TestSIGHUPTakesWhatCanChange(t *testing.T) {

@@ -17,8 +17,8 @@ import (
 	"github.com/stretchr/testify/require"
 	"golang.org/x/sync/errgroup"
 
-	"ferrite/internal/testwait"
-	"ferrite/sim/simcloud"
+	"ferrite/internal/sim/simcloud"
+	"ferrite/internal/testkit/testwait"
 )
 
 // stop is a call at which a guest's owner is killed.

@@ -12,9 +12,9 @@ import (
 	"strings"
 	"time"
 
-	"ferrite/internal/testwait"
-	"ferrite/sim/agents"
-	"ferrite/sim/simcloud"
+	"ferrite/internal/sim/agents"
+	"ferrite/internal/sim/simcloud"
+	"ferrite/internal/testkit/testwait"
 )
 
 // lifeStage is one thing that Nova or an operator does with a machine.

@@ -25,9 +25,9 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"ferrite/internal/diskimage"
-	"ferrite/sim"
-	"ferrite/sim/agents"
-	"ferrite/sim/simcloud"
+	"ferrite/internal/sim"
+	"ferrite/internal/sim/agents"
+	"ferrite/internal/sim/simcloud"
 )
 
 // region is conductors with Keystone tokens in a simulated cloud. The cloud and the machines run in the test's process, so that

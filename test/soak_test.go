@@ -17,7 +17,7 @@ import (
 	"testing"
 	"time"
 
-	"ferrite/internal/testwait"
+	"ferrite/internal/testkit/testwait"
 )
 
 // soakFor is the default duration of the test; SOAK_FOR overrides it ("make soak": an hour).

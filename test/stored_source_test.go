@@ -163,7 +163,7 @@ func TestStoredSettingsComeFromTheTable(t *testing.T) { // L5
 		}
 	}
 	assert.ElementsMatch(t, []string{
-		"internal/shared/fact/table.go", "persistence/keys.go", "persistence/kinds.go",
+		"persistence/fact/table.go", "persistence/keys.go", "persistence/kinds.go",
 		"persistence/archive/transplant.go", "persistence/state/keys.go", "persistence/state/largeapply.go",
-	}, naming, "declare a setting in internal/shared/fact/table.go, and take its key from that row")
+	}, naming, "declare a setting in persistence/fact/table.go, and take its key from that row")
 }

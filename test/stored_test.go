@@ -20,10 +20,10 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
-	"ferrite/internal/shared/fact"
-	"ferrite/internal/testwait"
+	"ferrite/internal/testkit/testwait"
 	"ferrite/persistence"
 	"ferrite/persistence/datadir"
+	"ferrite/persistence/fact"
 	"ferrite/persistence/state"
 	"ferrite/persistence/storage"
 )

@@ -15,7 +15,7 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
-	"ferrite/openstack/keystone/keystonetest"
+	"ferrite/internal/openstack/keystone/keystonetest"
 	"ferrite/test/internal/rabbitmq"
 )
 

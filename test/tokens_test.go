@@ -21,8 +21,8 @@ import (
 	"github.com/stretchr/testify/require"
 	"golang.org/x/crypto/bcrypt"
 
-	"ferrite/internal/sso/ssotest"
-	"ferrite/internal/testwait"
+	"ferrite/httpapi/sso/ssotest"
+	"ferrite/internal/testkit/testwait"
 )
 
 var annsPassword = []string{"FERRITE_API_USER=ann", "FERRITE_API_PASSWORD=secret"}

@@ -11,7 +11,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"ferrite/internal/testwait"
+	"ferrite/internal/testkit/testwait"
 )
 
 // A cluster has come from 0.7.0 to 0.9.0, and keep_old_formats holds it at version 6. Its first upgraded conductor takes it to version 7,

@@ -18,7 +18,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"ferrite/internal/testwait"
+	"ferrite/internal/testkit/testwait"
 )
 
 // driveOf returns a config drive of 200 KB that does not compress, and the checksum that an agent reports for it.

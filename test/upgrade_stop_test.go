@@ -12,7 +12,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"ferrite/internal/testwait"
+	"ferrite/internal/testkit/testwait"
 )
 
 // releaseBinary returns the binary of a release, from the folder that "make upgrade" has unpacked the packages into.

@@ -18,9 +18,9 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
-	"ferrite/internal/clusterversion"
-	"ferrite/internal/testwait"
-	"ferrite/sim/simtest"
+	"ferrite/internal/sim/simtest"
+	"ferrite/internal/testkit/testwait"
+	"ferrite/persistence/clusterversion"
 )
 
 // latest is the release from which a rolling upgrade is supported.

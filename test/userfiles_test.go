@@ -10,7 +10,7 @@ import (
 
 	"github.com/stretchr/testify/assert"
 
-	"ferrite/internal/slow"
+	"ferrite/internal/testkit/slow"
 )
 
 func TestDoctorNamesTheStaleUsersOfAJoinedConductor(t *testing.T) { // A11

@@ -9,7 +9,7 @@ import (
 	"testing"
 
 	"ferrite/bmc"
-	"ferrite/internal/testwait"
+	"ferrite/internal/testkit/testwait"
 )
 
 // Screen is a bmc.LineSink that records output and events.

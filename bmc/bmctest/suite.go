@@ -15,7 +15,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"ferrite/bmc"
-	"ferrite/internal/testwait"
+	"ferrite/internal/testkit/testwait"
 	"ferrite/node"
 )
 

@@ -12,7 +12,7 @@ import (
 	"strings"
 	"time"
 
-	"ferrite/internal/ctxtime"
+	"ferrite/internal/sched/ctxtime"
 )
 
 // span is a delay in whole seconds: exactly low, or random up to high.

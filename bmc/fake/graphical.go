@@ -15,7 +15,7 @@ import (
 	"golang.org/x/image/math/fixed"
 
 	"ferrite/bmc"
-	"ferrite/internal/rfb"
+	"ferrite/bmc/internal/rfb"
 	"ferrite/node"
 )
 

@@ -11,7 +11,7 @@ import (
 	"time"
 
 	"ferrite/bmc"
-	"ferrite/internal/toyshell"
+	"ferrite/internal/sim/toyshell"
 	"ferrite/node"
 )
 

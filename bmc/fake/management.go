@@ -10,7 +10,7 @@ import (
 	"slices"
 
 	"ferrite/bmc"
-	"ferrite/internal/prose"
+	"ferrite/internal/text/prose"
 	"ferrite/node"
 )
 

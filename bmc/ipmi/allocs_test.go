@@ -9,9 +9,9 @@ import (
 	"time"
 
 	"ferrite/bmc"
-	"ferrite/internal/slow"
+	"ferrite/internal/sim"
+	"ferrite/internal/testkit/slow"
 	"ferrite/node"
-	"ferrite/sim"
 )
 
 // tally is a sink that counts answers and signals the last expected one.

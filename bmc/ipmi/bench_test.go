@@ -19,7 +19,7 @@ import (
 	"go.uber.org/goleak"
 
 	"ferrite/bmc"
-	"ferrite/sim"
+	"ferrite/internal/sim"
 )
 
 // simEnv makes this test binary a simulator in a process of its own, so that a benchmark counts the engine's CPU alone.

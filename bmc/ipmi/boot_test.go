@@ -13,8 +13,8 @@ import (
 	"ferrite/bmc"
 	"ferrite/bmc/bmctest"
 	"ferrite/bmc/ipmi/rmcp"
+	"ferrite/internal/sim"
 	"ferrite/node"
-	"ferrite/sim"
 )
 
 // raws writes commands as hexadecimal text: netfn command data.

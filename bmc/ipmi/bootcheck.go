@@ -14,7 +14,7 @@ import (
 	"ferrite/bmc"
 	"ferrite/bmc/ipmi/engine"
 	"ferrite/bmc/ipmi/rmcp"
-	"ferrite/internal/ctxtime"
+	"ferrite/internal/sched/ctxtime"
 	"ferrite/node"
 )
 

@@ -9,7 +9,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"ferrite/bmc/bmctest"
-	"ferrite/sim"
+	"ferrite/internal/sim"
 )
 
 func TestABootDeviceThatTheBMCDropsIsAnError(t *testing.T) {

@@ -11,9 +11,9 @@ import (
 
 	"github.com/bougou/go-ipmi/pkg/command/app"
 
+	"ferrite/bmc/internal/turns"
 	"ferrite/bmc/ipmi/engine"
 	"ferrite/bmc/ipmi/rmcp"
-	"ferrite/internal/shared/turns"
 	"ferrite/node"
 )
 

@@ -17,10 +17,10 @@ import (
 	"ferrite/bmc"
 	"ferrite/bmc/bmctest"
 	"ferrite/bmc/ipmi/rmcp"
-	"ferrite/internal/ctxtime"
-	"ferrite/internal/slow"
+	"ferrite/internal/sched/ctxtime"
+	"ferrite/internal/sim"
+	"ferrite/internal/testkit/slow"
 	"ferrite/node"
-	"ferrite/sim"
 )
 
 // enclosure is a simulated chassis, and a client with the real timeouts.

@@ -16,9 +16,9 @@ import (
 	"ferrite/bmc"
 	"ferrite/bmc/bmctest"
 	"ferrite/bmc/ipmi/rmcp"
-	"ferrite/internal/testwait"
+	"ferrite/internal/sim"
+	"ferrite/internal/testkit/testwait"
 	"ferrite/node"
-	"ferrite/sim"
 )
 
 // addOpenIPMIBlade appends a controller to the files of ipmi_sim. Its machine's state is in the folder named by its address.

@@ -10,7 +10,7 @@ import (
 	"github.com/bougou/go-ipmi/pkg/types"
 
 	"ferrite/bmc/ipmi/rmcp"
-	"ferrite/internal/prose"
+	"ferrite/internal/text/prose"
 )
 
 // errMalformed marks answers that no BMC should give.

@@ -14,9 +14,9 @@ import (
 
 	"ferrite/bmc"
 	"ferrite/bmc/bmctest"
-	"ferrite/internal/testwait"
+	"ferrite/internal/sim"
+	"ferrite/internal/testkit/testwait"
 	"ferrite/node"
-	"ferrite/sim"
 )
 
 // consoleClient notices a theft soon, and waits for answers as long as in production.

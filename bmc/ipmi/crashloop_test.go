@@ -11,8 +11,8 @@ import (
 	"testing"
 	"time"
 
-	"ferrite/internal/testwait"
-	"ferrite/sim"
+	"ferrite/internal/sim"
+	"ferrite/internal/testkit/testwait"
 )
 
 // An unwritable starts file does not prevent a start.

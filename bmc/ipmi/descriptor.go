@@ -12,7 +12,7 @@ import (
 	"time"
 
 	"ferrite/bmc"
-	"ferrite/internal/ctxtime"
+	"ferrite/internal/sched/ctxtime"
 	"ferrite/node"
 )
 

@@ -10,8 +10,8 @@ import (
 	"strings"
 
 	"ferrite/bmc/ipmi/rmcp"
-	"ferrite/inventory/health"
 	"ferrite/node"
+	"ferrite/node/inventory/health"
 )
 
 const entityPowerSupply = 10

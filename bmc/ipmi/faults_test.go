@@ -12,9 +12,9 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
-	"ferrite/inventory/health"
+	"ferrite/internal/sim"
 	"ferrite/node"
-	"ferrite/sim"
+	"ferrite/node/inventory/health"
 )
 
 // The summary of the last reading goes by the names of the states. It must not call anything broken that the health checks pass over.

@@ -22,9 +22,9 @@ import (
 
 	"ferrite/bmc/ipmi/engine"
 	"ferrite/bmc/ipmi/rmcp"
-	"ferrite/internal/placeholder"
-	"ferrite/internal/prose"
+	"ferrite/internal/text/prose"
 	"ferrite/node"
+	"ferrite/node/placeholder"
 )
 
 const (

@@ -17,9 +17,9 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"ferrite/bmc/ipmi/rmcp"
-	"ferrite/internal/testwait"
+	"ferrite/internal/sim"
+	"ferrite/internal/testkit/testwait"
 	"ferrite/node"
-	"ferrite/sim"
 )
 
 var acme = sim.Hardware{Vendor: "Acme", Model: "A model whose name has more than 31 bytes", Serial: "S123"}

@@ -20,9 +20,9 @@ import (
 
 	"ferrite/bmc"
 	"ferrite/bmc/bmctest"
-	"ferrite/internal/launch"
-	"ferrite/internal/slow"
-	"ferrite/internal/testwait"
+	"ferrite/internal/host/launch"
+	"ferrite/internal/testkit/slow"
+	"ferrite/internal/testkit/testwait"
 	"ferrite/node"
 )
 

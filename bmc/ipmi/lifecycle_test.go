@@ -16,9 +16,9 @@ import (
 	"ferrite/bmc/bmctest"
 	"ferrite/bmc/ipmi/engine"
 	"ferrite/bmc/ipmi/rmcp"
-	"ferrite/internal/testwait"
+	"ferrite/internal/sim"
+	"ferrite/internal/testkit/testwait"
 	"ferrite/node"
-	"ferrite/sim"
 )
 
 // chanSink is a sink for polls one after another.

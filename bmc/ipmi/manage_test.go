@@ -15,8 +15,8 @@ import (
 	"ferrite/bmc/bmctest"
 	"ferrite/bmc/ipmi/engine"
 	"ferrite/bmc/ipmi/rmcp"
+	"ferrite/internal/sim"
 	"ferrite/node"
-	"ferrite/sim"
 )
 
 // count counts the commands of a kind that a simulated BMC has executed.

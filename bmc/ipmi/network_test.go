@@ -7,7 +7,7 @@ import (
 	"testing"
 	"testing/synctest"
 
-	"ferrite/internal/memnet"
+	"ferrite/internal/testkit/memnet"
 )
 
 // onFakeClock runs a test in a synctest bubble. The clock of a bubble stands still while a goroutine waits on a real socket, so the

@@ -13,8 +13,8 @@ import (
 
 	"ferrite/bmc"
 	"ferrite/bmc/bmctest"
-	"ferrite/inventory/health"
-	"ferrite/sim"
+	"ferrite/internal/sim"
+	"ferrite/node/inventory/health"
 )
 
 // onlySuite17 checks a BMC that was away when suite 17 was offered to it.

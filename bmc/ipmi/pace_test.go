@@ -9,7 +9,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"ferrite/internal/testwait"
+	"ferrite/internal/testkit/testwait"
 )
 
 // A BMC that is read less often than its sessions live gets a session for each reading, and keeps none.

@@ -17,9 +17,9 @@ import (
 
 	"ferrite/bmc"
 	"ferrite/bmc/bmctest"
-	"ferrite/internal/testwait"
+	"ferrite/internal/sim"
+	"ferrite/internal/testkit/testwait"
 	"ferrite/node"
-	"ferrite/sim"
 )
 
 const newPassword = "Kq7mW4-zT9xH2bR"

@@ -13,10 +13,10 @@ import (
 	"ferrite/bmc"
 	"ferrite/bmc/bmctest"
 	"ferrite/bmc/ipmi/rmcp"
-	"ferrite/internal/slow"
-	"ferrite/internal/testwait"
+	"ferrite/internal/sim"
+	"ferrite/internal/testkit/slow"
+	"ferrite/internal/testkit/testwait"
 	"ferrite/node"
-	"ferrite/sim"
 )
 
 // stateSink keeps what a reading says.

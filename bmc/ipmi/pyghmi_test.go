@@ -15,9 +15,9 @@ import (
 	"ferrite/bmc"
 	"ferrite/bmc/bmctest"
 	"ferrite/bmc/ipmi/engine"
-	"ferrite/internal/memnet"
+	"ferrite/internal/sim"
+	"ferrite/internal/testkit/memnet"
 	"ferrite/node"
-	"ferrite/sim"
 )
 
 // withPyghmi runs a test with the default timeouts against a simulated pyghmi. Package test has the real one.

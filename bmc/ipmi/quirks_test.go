@@ -9,8 +9,8 @@ import (
 	"testing"
 
 	"ferrite/bmc/ipmi/rmcp"
+	"ferrite/internal/sim"
 	"ferrite/node"
-	"ferrite/sim"
 )
 
 var nowhere = netip.MustParseAddrPort("192.0.2.9:623")

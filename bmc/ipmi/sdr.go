@@ -11,7 +11,7 @@ import (
 	"github.com/bougou/go-ipmi/pkg/types"
 
 	"ferrite/bmc/ipmi/rmcp"
-	"ferrite/internal/prose"
+	"ferrite/internal/text/prose"
 )
 
 // Record types of the SDR repository (IPMI v2.0, section 43); all others are skipped.

@@ -12,7 +12,7 @@ import (
 	"github.com/bougou/go-ipmi/pkg/types"
 
 	"ferrite/bmc/ipmi/rmcp"
-	"ferrite/internal/prose"
+	"ferrite/internal/text/prose"
 )
 
 // Bounds on requests and memory per BMC. Large servers have some 300 records of 50 to 70 bytes.

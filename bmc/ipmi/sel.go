@@ -16,8 +16,8 @@ import (
 	"ferrite/bmc"
 	"ferrite/bmc/ipmi/engine"
 	"ferrite/bmc/ipmi/rmcp"
-	"ferrite/internal/ctxtime"
-	"ferrite/internal/prose"
+	"ferrite/internal/sched/ctxtime"
+	"ferrite/internal/text/prose"
 	"ferrite/node"
 )
 

@@ -7,7 +7,7 @@ import (
 	"fmt"
 
 	"ferrite/bmc/ipmi/rmcp"
-	"ferrite/inventory/health"
+	"ferrite/node/inventory/health"
 )
 
 // sensorKey names a sensor. A number alone does not: each controller, each of its LUNs and the BIOS have their own.

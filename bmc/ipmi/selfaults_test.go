@@ -18,8 +18,8 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
-	"ferrite/inventory/health"
-	"ferrite/sim"
+	"ferrite/internal/sim"
+	"ferrite/node/inventory/health"
 )
 
 var update = flag.Bool("update", false, "write testdata/freeipmi-differences.txt")

@@ -13,8 +13,8 @@ import (
 	"github.com/bougou/go-ipmi/pkg/command/storage"
 
 	"ferrite/bmc/ipmi/rmcp"
-	"ferrite/inventory/health"
 	"ferrite/node"
+	"ferrite/node/inventory/health"
 )
 
 type selRecord = [selEntry]byte

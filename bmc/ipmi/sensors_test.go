@@ -17,8 +17,8 @@ import (
 	"time"
 
 	"ferrite/bmc"
-	"ferrite/internal/slow"
-	"ferrite/sim"
+	"ferrite/internal/sim"
+	"ferrite/internal/testkit/slow"
 )
 
 // tool runs a third-party client.

@@ -16,11 +16,11 @@ import (
 	"ferrite/bmc/bmctest"
 	"ferrite/bmc/ipmi/engine"
 	"ferrite/bmc/ipmi/rmcp"
-	"ferrite/internal/memnet"
-	"ferrite/internal/slow"
+	"ferrite/internal/sim"
+	"ferrite/internal/sim/simtest"
+	"ferrite/internal/testkit/memnet"
+	"ferrite/internal/testkit/slow"
 	"ferrite/node"
-	"ferrite/sim"
-	"ferrite/sim/simtest"
 )
 
 // quick is a configuration whose waits fit a test.

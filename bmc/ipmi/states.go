@@ -6,8 +6,8 @@ package ipmi
 import (
 	"cmp"
 
-	"ferrite/inventory/health"
 	"ferrite/node"
+	"ferrite/node/inventory/health"
 )
 
 // The states of a sensor, and the events of a log, are judged by their codes: the sensor type, the event/reading type and the offset

@@ -9,7 +9,7 @@ import (
 	"net/netip"
 	"testing"
 
-	"ferrite/internal/testwait"
+	"ferrite/internal/testkit/testwait"
 )
 
 // element makes a BER element.

@@ -8,8 +8,8 @@ import (
 	"time"
 
 	"ferrite/bmc"
+	simredfish "ferrite/internal/sim/redfish"
 	"ferrite/node"
-	simredfish "ferrite/sim/redfish"
 )
 
 func setting(name, value string) string {

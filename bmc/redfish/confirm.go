@@ -16,7 +16,7 @@ import (
 	"ferrite/bmc/redfish/internal/tasks"
 	"ferrite/bmc/redfish/internal/update"
 	"ferrite/bmc/redfish/resource"
-	"ferrite/internal/ctxtime"
+	"ferrite/internal/sched/ctxtime"
 	"ferrite/node"
 )
 

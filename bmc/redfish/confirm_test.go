@@ -13,8 +13,8 @@ import (
 	"time"
 
 	"ferrite/bmc"
+	simredfish "ferrite/internal/sim/redfish"
 	"ferrite/node"
-	simredfish "ferrite/sim/redfish"
 )
 
 // impatient shortens the wait for a change that will never show.

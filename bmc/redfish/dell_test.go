@@ -8,7 +8,7 @@ import (
 	"testing"
 
 	"ferrite/bmc"
-	simredfish "ferrite/sim/redfish"
+	simredfish "ferrite/internal/sim/redfish"
 )
 
 func TestDellPreparesDrives(t *testing.T) {

@@ -12,8 +12,8 @@ import (
 
 	"ferrite/bmc/redfish/engine"
 	"ferrite/bmc/redfish/internal/raid"
-	"ferrite/internal/ctxtime"
-	"ferrite/internal/wallclock"
+	"ferrite/internal/host/wallclock"
+	"ferrite/internal/sched/ctxtime"
 	"ferrite/node"
 )
 

@@ -12,10 +12,10 @@ import (
 
 	"ferrite/bmc"
 	"ferrite/bmc/bmctest"
-	"ferrite/internal/slow"
-	"ferrite/internal/testwait"
+	simredfish "ferrite/internal/sim/redfish"
+	"ferrite/internal/testkit/slow"
+	"ferrite/internal/testkit/testwait"
 	"ferrite/node"
-	simredfish "ferrite/sim/redfish"
 )
 
 func TestConformance(t *testing.T) {

@@ -12,10 +12,10 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
-	"ferrite/internal/slow"
-	"ferrite/inventory/health"
-	"ferrite/sim"
-	simredfish "ferrite/sim/redfish"
+	"ferrite/internal/sim"
+	simredfish "ferrite/internal/sim/redfish"
+	"ferrite/internal/testkit/slow"
+	"ferrite/node/inventory/health"
 )
 
 // checkup runs the readings of a health check, and keeps their record.

@@ -17,11 +17,11 @@ import (
 	"time"
 
 	"ferrite/bmc"
-	"ferrite/internal/slow"
+	"ferrite/internal/sim"
+	simredfish "ferrite/internal/sim/redfish"
+	"ferrite/internal/sim/simtest"
+	"ferrite/internal/testkit/slow"
 	"ferrite/node"
-	"ferrite/sim"
-	simredfish "ferrite/sim/redfish"
-	"ferrite/sim/simtest"
 )
 
 // madeImages is an image cache without a listener. Each image has its name in its first line.

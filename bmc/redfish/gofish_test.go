@@ -12,9 +12,9 @@ import (
 	"github.com/stmcginnis/gofish"
 	"github.com/stmcginnis/gofish/schemas"
 
-	"ferrite/internal/slow"
+	simredfish "ferrite/internal/sim/redfish"
+	"ferrite/internal/testkit/slow"
 	"ferrite/node"
-	simredfish "ferrite/sim/redfish"
 )
 
 // The engine and gofish over net/http see the same, or fail alike, with every vendor and fault.

@@ -11,8 +11,8 @@ import (
 	"io"
 
 	"ferrite/bmc"
+	"ferrite/bmc/internal/rfb"
 	"ferrite/bmc/redfish/kvm"
-	"ferrite/internal/rfb"
 	"ferrite/node"
 )
 

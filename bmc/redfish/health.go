@@ -12,8 +12,8 @@ import (
 	"ferrite/bmc/redfish/internal/eventlog"
 	"ferrite/bmc/redfish/internal/survey"
 	"ferrite/bmc/redfish/resource"
-	"ferrite/inventory/health"
 	"ferrite/node"
+	"ferrite/node/inventory/health"
 )
 
 const checkHealth = "check health"

@@ -12,10 +12,10 @@ import (
 
 	"github.com/stretchr/testify/assert"
 
-	"ferrite/inventory/health"
+	"ferrite/internal/sim"
+	simredfish "ferrite/internal/sim/redfish"
 	"ferrite/node"
-	"ferrite/sim"
-	simredfish "ferrite/sim/redfish"
+	"ferrite/node/inventory/health"
 )
 
 func (r *rig) faults() (all []string) {

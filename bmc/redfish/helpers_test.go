@@ -13,9 +13,9 @@ import (
 
 	"ferrite/bmc"
 	"ferrite/bmc/bmctest"
+	"ferrite/internal/sim"
+	simredfish "ferrite/internal/sim/redfish"
 	"ferrite/node"
-	"ferrite/sim"
-	simredfish "ferrite/sim/redfish"
 )
 
 var permit = bmctest.Permit{}

@@ -13,9 +13,9 @@ import (
 
 	"ferrite/bmc"
 	"ferrite/bmc/redfish/engine"
+	simredfish "ferrite/internal/sim/redfish"
+	"ferrite/internal/sim/simtest"
 	"ferrite/node"
-	simredfish "ferrite/sim/redfish"
-	"ferrite/sim/simtest"
 )
 
 // strictWitness expects one machine, and accepts no other.

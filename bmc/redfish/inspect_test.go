@@ -14,8 +14,8 @@ import (
 	"testing"
 	"time"
 
+	simredfish "ferrite/internal/sim/redfish"
 	"ferrite/node"
-	simredfish "ferrite/sim/redfish"
 )
 
 // treeRig serves resources by path and query, or else by path. A number stands for a failure with that status.

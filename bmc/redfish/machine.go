@@ -13,10 +13,10 @@ import (
 	"time"
 
 	"ferrite/bmc"
+	"ferrite/bmc/internal/turns"
 	"ferrite/bmc/redfish/engine"
 	"ferrite/bmc/redfish/resource"
-	"ferrite/internal/queuetime"
-	"ferrite/internal/shared/turns"
+	"ferrite/internal/sched/queuetime"
 	"ferrite/node"
 )
 

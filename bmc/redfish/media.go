@@ -16,7 +16,7 @@ import (
 	"ferrite/bmc/redfish/internal/mediaform"
 	"ferrite/bmc/redfish/internal/quirks"
 	"ferrite/bmc/redfish/resource"
-	"ferrite/internal/ctxtime"
+	"ferrite/internal/sched/ctxtime"
 	"ferrite/node"
 )
 

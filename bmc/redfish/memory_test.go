@@ -13,10 +13,10 @@ import (
 	"github.com/stretchr/testify/assert"
 
 	"ferrite/bmc/redfish/resource"
-	"ferrite/internal/slow"
-	"ferrite/inventory/health"
+	simredfish "ferrite/internal/sim/redfish"
+	"ferrite/internal/testkit/slow"
 	"ferrite/node"
-	simredfish "ferrite/sim/redfish"
+	"ferrite/node/inventory/health"
 )
 
 // fillMemory reads a large log until the budget is used up, and keeps it so for a time.

@@ -15,11 +15,11 @@ import (
 	"time"
 
 	"ferrite/bmc"
-	"ferrite/internal/slow"
+	"ferrite/internal/sim"
+	simredfish "ferrite/internal/sim/redfish"
+	"ferrite/internal/sim/simtest"
+	"ferrite/internal/testkit/slow"
 	"ferrite/node"
-	"ferrite/sim"
-	simredfish "ferrite/sim/redfish"
-	"ferrite/sim/simtest"
 )
 
 func stepOf(name, args string) func(*rig) (any, error) {

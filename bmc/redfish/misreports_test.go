@@ -7,7 +7,7 @@ import (
 	"net/http"
 	"testing"
 
-	simredfish "ferrite/sim/redfish"
+	simredfish "ferrite/internal/sim/redfish"
 )
 
 func TestABMCThatMisreportsCanBeBelieved(t *testing.T) {

@@ -14,9 +14,9 @@ import (
 	"testing/synctest"
 	"time"
 
-	"ferrite/sim"
-	simredfish "ferrite/sim/redfish"
-	"ferrite/sim/simtest"
+	"ferrite/internal/sim"
+	simredfish "ferrite/internal/sim/redfish"
+	"ferrite/internal/sim/simtest"
 )
 
 // onFakeClock runs a test in a synctest bubble. The clock of a bubble stands still while a goroutine waits on a real socket, so the

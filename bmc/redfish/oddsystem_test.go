@@ -13,8 +13,8 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"ferrite/bmc"
+	simredfish "ferrite/internal/sim/redfish"
 	"ferrite/node"
-	simredfish "ferrite/sim/redfish"
 )
 
 func refusingAs(status int, id string) action {

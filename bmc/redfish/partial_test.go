@@ -12,9 +12,9 @@ import (
 
 	"ferrite/bmc"
 	"ferrite/bmc/redfish/engine"
-	"ferrite/inventory/health"
+	simredfish "ferrite/internal/sim/redfish"
 	"ferrite/node"
-	simredfish "ferrite/sim/redfish"
+	"ferrite/node/inventory/health"
 )
 
 // newPartialRig returns a running machine whose BMC has begun to fail, and the identity that its node expects.

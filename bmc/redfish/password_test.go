@@ -16,11 +16,11 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"ferrite/bmc"
-	"ferrite/inventory/health"
+	"ferrite/internal/sim"
+	simredfish "ferrite/internal/sim/redfish"
+	"ferrite/internal/sim/simtest"
 	"ferrite/node"
-	"ferrite/sim"
-	simredfish "ferrite/sim/redfish"
-	"ferrite/sim/simtest"
+	"ferrite/node/inventory/health"
 )
 
 const newPassword = `Kq7mW4<"T9xH2bR`

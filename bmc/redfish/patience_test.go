@@ -15,8 +15,8 @@ import (
 	"time"
 
 	"ferrite/bmc"
-	"ferrite/internal/testwait"
-	simredfish "ferrite/sim/redfish"
+	simredfish "ferrite/internal/sim/redfish"
+	"ferrite/internal/testkit/testwait"
 )
 
 func TestAPowerCutIsNotRepeatedOnceTheFlashHasBegun(t *testing.T) { // S17

@@ -13,9 +13,9 @@ import (
 	"time"
 
 	"ferrite/bmc"
-	"ferrite/internal/testwait"
+	simredfish "ferrite/internal/sim/redfish"
+	"ferrite/internal/testkit/testwait"
 	"ferrite/node"
-	simredfish "ferrite/sim/redfish"
 )
 
 var off = reading{state: node.PowerOff}

@@ -11,8 +11,8 @@ import (
 
 	"ferrite/bmc"
 	"ferrite/bmc/redfish/internal/raid"
+	simredfish "ferrite/internal/sim/redfish"
 	"ferrite/node"
-	simredfish "ferrite/sim/redfish"
 )
 
 func raidOf(level string, replace bool) string {

@@ -8,7 +8,7 @@ import (
 
 	"ferrite/bmc/redfish/internal/raid"
 	"ferrite/bmc/redfish/resource"
-	"ferrite/internal/wallclock"
+	"ferrite/internal/host/wallclock"
 	"ferrite/node"
 )
 

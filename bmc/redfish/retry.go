@@ -13,8 +13,8 @@ import (
 	"ferrite/bmc"
 	"ferrite/bmc/redfish/engine"
 	"ferrite/bmc/redfish/resource"
-	"ferrite/internal/ctxtime"
-	"ferrite/internal/queuetime"
+	"ferrite/internal/sched/ctxtime"
+	"ferrite/internal/sched/queuetime"
 )
 
 // How often a request is sent at most, by its failure. The time for retries may end sooner.

@@ -11,8 +11,8 @@ import (
 	"time"
 
 	"ferrite/bmc"
+	simredfish "ferrite/internal/sim/redfish"
 	"ferrite/node"
-	simredfish "ferrite/sim/redfish"
 )
 
 // times lets a mishap strike the next n requests that fit.

@@ -11,7 +11,7 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
-	"ferrite/inventory/health"
+	"ferrite/node/inventory/health"
 )
 
 const (

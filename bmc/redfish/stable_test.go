@@ -6,8 +6,8 @@ package redfish
 import (
 	"testing"
 
+	simredfish "ferrite/internal/sim/redfish"
 	"ferrite/node"
-	simredfish "ferrite/sim/redfish"
 )
 
 func TestFirmwareWaitsForThreeAnswersInARow(t *testing.T) {

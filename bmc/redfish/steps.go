@@ -12,7 +12,7 @@ import (
 	"time"
 
 	"ferrite/bmc"
-	"ferrite/internal/wallclock"
+	"ferrite/internal/host/wallclock"
 	"ferrite/node"
 	"ferrite/node/gate"
 )

@@ -14,10 +14,10 @@ import (
 
 	"ferrite/bmc"
 	"ferrite/bmc/redfish/resource"
-	"ferrite/internal/slow"
-	"ferrite/internal/testwait"
+	simredfish "ferrite/internal/sim/redfish"
+	"ferrite/internal/testkit/slow"
+	"ferrite/internal/testkit/testwait"
 	"ferrite/node"
-	simredfish "ferrite/sim/redfish"
 )
 
 func parse(text string) (o object) {

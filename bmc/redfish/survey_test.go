@@ -12,10 +12,10 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"ferrite/internal/sim"
+	simredfish "ferrite/internal/sim/redfish"
+	"ferrite/internal/sim/simtest"
 	"ferrite/node"
-	"ferrite/sim"
-	simredfish "ferrite/sim/redfish"
-	"ferrite/sim/simtest"
 )
 
 // firmwareTree is smallTree with a firmware inventory. Each entry is its ID, a space and its other properties.

@@ -10,10 +10,10 @@ import (
 	"time"
 
 	"ferrite/bmc"
-	"ferrite/internal/slow"
-	"ferrite/internal/testwait"
+	simredfish "ferrite/internal/sim/redfish"
+	"ferrite/internal/testkit/slow"
+	"ferrite/internal/testkit/testwait"
 	"ferrite/node"
-	simredfish "ferrite/sim/redfish"
 )
 
 const biosUpdate = `{"settings":[{"component":"bios","url":"nfs://h/bios-2.1.bin"}]}`

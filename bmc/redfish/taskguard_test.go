@@ -12,8 +12,8 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"ferrite/bmc"
+	simredfish "ferrite/internal/sim/redfish"
 	"ferrite/node"
-	simredfish "ferrite/sim/redfish"
 )
 
 func TestADelayedForcedOffLooksAgain(t *testing.T) { // P12

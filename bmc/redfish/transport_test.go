@@ -14,8 +14,8 @@ import (
 	"testing"
 
 	"ferrite/bmc"
+	simredfish "ferrite/internal/sim/redfish"
 	"ferrite/node"
-	simredfish "ferrite/sim/redfish"
 )
 
 func TestOldTLSIsSpokenOrNamed(t *testing.T) {

@@ -10,9 +10,9 @@ import (
 	"testing"
 	"time"
 
-	"ferrite/internal/slow"
+	simredfish "ferrite/internal/sim/redfish"
+	"ferrite/internal/testkit/slow"
 	"ferrite/node"
-	simredfish "ferrite/sim/redfish"
 )
 
 const reboot = " GracefulShutdown On"

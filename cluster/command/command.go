@@ -10,9 +10,9 @@ import (
 	"reflect"
 	"strings"
 
-	"ferrite/internal/jsonvalue"
-	"ferrite/inventory"
+	"ferrite/internal/text/jsonvalue"
 	"ferrite/node"
+	"ferrite/node/inventory"
 )
 
 // Request is one message to a node's owner.

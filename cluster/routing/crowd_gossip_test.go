@@ -13,8 +13,8 @@ import (
 
 	"ferrite/cluster"
 	"ferrite/cluster/clustertest"
-	"ferrite/internal/bubble"
-	"ferrite/internal/slow"
+	"ferrite/internal/testkit/bubble"
+	"ferrite/internal/testkit/slow"
 )
 
 // Role is the log's leader as this member knows it: the first live member, until it is cut off.

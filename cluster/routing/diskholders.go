@@ -8,8 +8,8 @@ import (
 	"reflect"
 	"slices"
 
-	"ferrite/internal/rootdevice"
 	"ferrite/node"
+	"ferrite/node/rootdevice"
 	"ferrite/persistence"
 )
 

@@ -10,9 +10,9 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"ferrite/internal/rootdevice"
-	"ferrite/inventory"
 	"ferrite/node"
+	"ferrite/node/inventory"
+	"ferrite/node/rootdevice"
 	"ferrite/persistence"
 	"ferrite/persistence/memory"
 )

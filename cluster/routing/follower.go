@@ -10,7 +10,7 @@ import (
 	"time"
 
 	"ferrite/cluster"
-	"ferrite/internal/ctxtime"
+	"ferrite/internal/sched/ctxtime"
 	"ferrite/persistence"
 )
 

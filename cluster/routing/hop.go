@@ -12,9 +12,9 @@ import (
 
 	"ferrite/cluster"
 	"ferrite/cluster/command"
-	"ferrite/internal/ctxtime"
-	"ferrite/inventory"
+	"ferrite/internal/sched/ctxtime"
 	"ferrite/node"
+	"ferrite/node/inventory"
 	"ferrite/persistence"
 )
 

@@ -8,7 +8,7 @@ import (
 	"testing"
 
 	"ferrite/cluster"
-	"ferrite/internal/bubble"
+	"ferrite/internal/testkit/bubble"
 	"ferrite/node"
 	"ferrite/persistence"
 	"ferrite/persistence/memory"

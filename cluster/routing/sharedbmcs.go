@@ -12,8 +12,8 @@ import (
 
 	"github.com/cespare/xxhash/v2"
 
-	"ferrite/internal/shared/outlets"
 	"ferrite/node"
+	"ferrite/node/inventory/outlets"
 	"ferrite/persistence"
 )
 

@@ -8,7 +8,7 @@ import (
 	"strings"
 	"testing"
 
-	"ferrite/internal/testwait"
+	"ferrite/internal/testkit/testwait"
 	"ferrite/node"
 	"ferrite/persistence"
 	"ferrite/persistence/memory"

@@ -7,7 +7,7 @@ import (
 	"slices"
 
 	"ferrite/cluster"
-	"ferrite/internal/prose"
+	"ferrite/internal/text/prose"
 	"ferrite/node"
 )
 

@@ -7,7 +7,7 @@ import (
 	"fmt"
 
 	"ferrite/cluster"
-	"ferrite/internal/prose"
+	"ferrite/internal/text/prose"
 )
 
 // States of a member, as the list of members shows them.

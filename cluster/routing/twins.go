@@ -10,8 +10,8 @@ import (
 
 	"github.com/cespare/xxhash/v2"
 
-	"ferrite/internal/shared/outlets"
 	"ferrite/node"
+	"ferrite/node/inventory/outlets"
 )
 
 // twin is a node whose machine other nodes have too, with all that their texts depend on.

@@ -19,7 +19,7 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
-	"ferrite/internal/slow"
+	"ferrite/internal/testkit/slow"
 )
 
 var (
@@ -28,32 +28,32 @@ var (
 	// shownBy lists the commands that print the messages of shared code, by the beginning of its path. The longest match counts. A flag
 	// that such a message names without a command must exist on all of them.
 	shownBy = map[string][]string{
-		"inventory/hardware/":              firmwareCommands,
-		"inventory/baseline/":              {"baseline apply", "job retry"},
-		"inventory/job":                    {"job retry"},
-		"inventory/selector/":              {"node list", "node power", "baseline create"},
-		"node/":                            {"node power", "node provision", "node deploy", "node clean", "job retry"},
-		"deploy/instance/":                 {"node deploy"},
-		"deploy/instance/fit.go":           {"node deploy", "node provision", "job retry"},
-		"deploy/configdrive/":              {"node deploy"},
-		"node/rules/identitywords.go":      {"node accept"},
-		"cmd/ferrite/internal/baseline/":   {"baseline"},
-		"cmd/ferrite/internal/job/":        {"job"},
-		"cmd/ferrite/internal/node/":       {"node"},
-		"httpapi/release.go":               {"node release"},
-		"fleet/enroll/":                    {"node enroll"},
-		"fleet/enroll/address":             {"node enroll", "node set"},
-		"fleet/enroll/members.go":          {"node enroll", "node set"},
-		"fleet/enroll/path.go":             {"node set"},
-		"cmd/ferrite/internal/node/enroll": {"node enroll"},
-		"cmd/ferrite/internal/node/set":    {"node set"},
-		"cmd/ferrite/internal/job/retry":   {"job retry"},
+		"node/inventory/hardware/":                  firmwareCommands,
+		"node/inventory/baseline/":                  {"baseline apply", "job retry"},
+		"node/inventory/job":                        {"job retry"},
+		"node/inventory/selector/":                  {"node list", "node power", "baseline create"},
+		"node/":                                     {"node power", "node provision", "node deploy", "node clean", "job retry"},
+		"deploy/instance/":                          {"node deploy"},
+		"deploy/instance/fit.go":                    {"node deploy", "node provision", "job retry"},
+		"deploy/configdrive/":                       {"node deploy"},
+		"node/rules/identitywords.go":               {"node accept"},
+		"cmd/ferrite/internal/machines/baseline/":   {"baseline"},
+		"cmd/ferrite/internal/machines/job/":        {"job"},
+		"cmd/ferrite/internal/machines/node/":       {"node"},
+		"httpapi/release.go":                        {"node release"},
+		"node/enroll/":                              {"node enroll"},
+		"node/enroll/address":                       {"node enroll", "node set"},
+		"node/enroll/members.go":                    {"node enroll", "node set"},
+		"node/enroll/path.go":                       {"node set"},
+		"cmd/ferrite/internal/machines/node/enroll": {"node enroll"},
+		"cmd/ferrite/internal/machines/node/set":    {"node set"},
+		"cmd/ferrite/internal/machines/job/retry":   {"job retry"},
 	}
 
 	// notAdvice are the folders and files whose flags are those of tests or of other programs.
 	notAdvice = []string{
-		"test", "bench", "web", "scripts", "internal/launch", "deploy/boot", "bmc/redfish/kvm/runtime.go", "deploy/image/unpack.go",
-		"sim", "cmd/ferrite/internal/bench", "cmd/ferrite/internal/doctor/support_parts.go", "cmd/ferrite/internal/doctor/roles.go",
+		"test", "bench", "httpapi/web", "scripts", "internal/host/launch", "deploy/boot", "bmc/redfish/kvm/runtime.go", "deploy/image/unpack.go",
+		"internal/sim", "cmd/ferrite/internal/bench", "cmd/ferrite/internal/trouble/doctor/support_parts.go", "cmd/ferrite/internal/trouble/doctor/roles.go",
 	}
 
 	namedFlag = regexp.MustCompile(`(?:^|[\s("'])--([a-z][a-z-]*[a-z])(-\*)?`)
@@ -136,7 +136,7 @@ func wrongFlags(root *cobra.Command, path, text string) (wrong []string) {
 func TestAdviceNamesOnlyFlagsThatTheCommandHas(t *testing.T) {
 	slow.Costly(t)
 	root := newRoot()
-	require.Equal(t, []string{"ferrite job retry --url"}, wrongFlags(root, "inventory/hardware/x.go", "add --confirm-active or --url")[1:])
+	require.Equal(t, []string{"ferrite job retry --url"}, wrongFlags(root, "node/inventory/hardware/x.go", "add --confirm-active or --url")[1:])
 	require.Len(t, wrongFlags(root, "x.go", `run "ferrite node list --force", or add --nonesuch or --force`), 2)
 	flags := 0
 	messages(t, func(path, text string) {

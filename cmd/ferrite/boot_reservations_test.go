@@ -16,8 +16,8 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"ferrite/client"
-	"ferrite/internal/hostaddr"
-	"ferrite/internal/slow"
+	"ferrite/internal/testkit/slow"
+	"ferrite/node/inventory/hostaddr"
 )
 
 func TestReservationsLeaveOutWhatIsContested(t *testing.T) {

@@ -11,7 +11,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"ferrite/client"
-	"ferrite/internal/slow"
+	"ferrite/internal/testkit/slow"
 )
 
 func TestAFailedCommandPrintsItsCode(t *testing.T) {

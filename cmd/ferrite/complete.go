@@ -15,12 +15,12 @@ import (
 	"github.com/spf13/pflag"
 
 	"ferrite/client"
-	"ferrite/cmd/ferrite/internal/cmdutil"
-	"ferrite/cmd/ferrite/internal/settings"
+	"ferrite/cmd/ferrite/internal/cli/cmdutil"
+	"ferrite/cmd/ferrite/internal/cli/settings"
 	"ferrite/internal/config"
-	"ferrite/inventory/selector"
-	"ferrite/inventory/wire"
 	"ferrite/node"
+	"ferrite/node/inventory/selector"
+	"ferrite/node/inventory/wire"
 )
 
 // Limits of shell completion requests: a typing user will not wait longer or read more names.

@@ -10,7 +10,7 @@ import (
 	"strings"
 	"testing"
 
-	"ferrite/internal/slow"
+	"ferrite/internal/testkit/slow"
 )
 
 // fewNodes is an API with three nodes and two conductors.

@@ -10,7 +10,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"ferrite/client"
-	"ferrite/internal/slow"
+	"ferrite/internal/testkit/slow"
 	"ferrite/node"
 )
 

@@ -19,8 +19,8 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
-	"ferrite/internal/slow"
-	"ferrite/internal/testwait"
+	"ferrite/internal/testkit/slow"
+	"ferrite/internal/testkit/testwait"
 )
 
 // session is a command that runs on a terminal of its own.

@@ -12,7 +12,7 @@ import (
 
 	"github.com/stretchr/testify/assert"
 
-	"ferrite/internal/slow"
+	"ferrite/internal/testkit/slow"
 )
 
 func TestDoctorNamesTheNodesThatCannotBeCleaned(t *testing.T) {

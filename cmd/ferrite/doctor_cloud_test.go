@@ -19,10 +19,10 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"ferrite/client"
-	"ferrite/internal/doctor"
-	"ferrite/internal/slow"
+	"ferrite/internal/host/doctor"
+	"ferrite/internal/sim/simcloud"
+	"ferrite/internal/testkit/slow"
 	"ferrite/node"
-	"ferrite/sim/simcloud"
 )
 
 // examined runs doctor with the settings of an INI text, and returns each finding as "status: found" by "area: check".

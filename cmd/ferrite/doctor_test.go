@@ -12,8 +12,8 @@ import (
 	"strings"
 	"testing"
 
-	"ferrite/internal/doctor"
-	"ferrite/internal/slow"
+	"ferrite/internal/host/doctor"
+	"ferrite/internal/testkit/slow"
 )
 
 // doctorReport is the output of "doctor -o json".

@@ -16,8 +16,8 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"ferrite/client"
-	"ferrite/conductor"
-	"ferrite/internal/slow"
+	"ferrite/cluster/conductor"
+	"ferrite/internal/testkit/slow"
 )
 
 // conductorWithNodes starts a conductor with the fake nodes n1, n2 ... and points the commands at it.

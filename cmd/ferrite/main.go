@@ -15,9 +15,9 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"ferrite/cmd/ferrite/internal/cmdutil"
-	"ferrite/cmd/ferrite/internal/console"
-	"ferrite/cmd/ferrite/internal/ui"
+	"ferrite/cmd/ferrite/internal/cli/cmdutil"
+	"ferrite/cmd/ferrite/internal/cli/ui"
+	"ferrite/cmd/ferrite/internal/machines/console"
 )
 
 // Exit codes, as "ferrite --help" lists them.

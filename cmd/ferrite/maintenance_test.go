@@ -16,7 +16,7 @@ import (
 
 	"ferrite/client"
 	"ferrite/internal/errcode"
-	"ferrite/internal/slow"
+	"ferrite/internal/testkit/slow"
 )
 
 func TestARacksMaintenanceNamesOtherHoldsAndLeavesMayBeInUse(t *testing.T) { // G3

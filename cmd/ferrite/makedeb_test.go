@@ -9,7 +9,7 @@ import (
 	"path/filepath"
 	"testing"
 
-	"ferrite/internal/slow"
+	"ferrite/internal/testkit/slow"
 )
 
 // TestDebIsNamedByTheBinaryInIt: "make deb" in a fresh clone, and where an older build lies about, gives the package the version

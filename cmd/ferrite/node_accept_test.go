@@ -10,8 +10,8 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
-	"ferrite/internal/slow"
-	"ferrite/sim/simtest"
+	"ferrite/internal/sim/simtest"
+	"ferrite/internal/testkit/slow"
 )
 
 func TestAcceptTakesOnlyTheMachineThatIsNamed(t *testing.T) { // I4, I5

@@ -21,12 +21,12 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"ferrite/client"
-	"ferrite/conductor"
-	"ferrite/internal/launch"
-	"ferrite/internal/slow"
-	"ferrite/sim"
-	"ferrite/sim/agents"
-	"ferrite/sim/simtest"
+	"ferrite/cluster/conductor"
+	"ferrite/internal/host/launch"
+	"ferrite/internal/sim"
+	"ferrite/internal/sim/agents"
+	"ferrite/internal/sim/simtest"
+	"ferrite/internal/testkit/slow"
 )
 
 // succeeds runs a command that must not fail, and returns what it has printed.

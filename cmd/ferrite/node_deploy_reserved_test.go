@@ -14,7 +14,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"ferrite/client"
-	"ferrite/internal/slow"
+	"ferrite/internal/testkit/slow"
 )
 
 func TestASelectorDeploysNoReservedNode(t *testing.T) {

@@ -22,7 +22,7 @@ import (
 	"github.com/stretchr/testify/assert"
 
 	"ferrite/internal/diskimage"
-	"ferrite/internal/slow"
+	"ferrite/internal/testkit/slow"
 )
 
 // images is a web server with files by path, and what was asked for.

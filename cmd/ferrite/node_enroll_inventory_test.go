@@ -11,9 +11,9 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
-	"ferrite/internal/slow"
-	"ferrite/sim"
-	"ferrite/sim/simtest"
+	"ferrite/internal/sim"
+	"ferrite/internal/sim/simtest"
+	"ferrite/internal/testkit/slow"
 )
 
 func TestACSVExportIsEnrolledUnchanged(t *testing.T) {

@@ -24,10 +24,10 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"ferrite/client"
-	"ferrite/internal/slow"
+	"ferrite/internal/sim"
+	"ferrite/internal/sim/simtest"
+	"ferrite/internal/testkit/slow"
 	"ferrite/node"
-	"ferrite/sim"
-	"ferrite/sim/simtest"
 )
 
 // recordedIronic serves, below a path prefix, the answers of a real Ironic 21.4 with pages of three. Its nodes are n1 (active, with a

@@ -16,9 +16,9 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
-	"ferrite/internal/slow"
-	"ferrite/sim"
-	"ferrite/sim/simtest"
+	"ferrite/internal/sim"
+	"ferrite/internal/sim/simtest"
+	"ferrite/internal/testkit/slow"
 )
 
 func TestNodeEnroll(t *testing.T) {

@@ -14,12 +14,12 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"ferrite/client"
-	"ferrite/conductor"
-	"ferrite/internal/slow"
-	"ferrite/inventory/wire"
+	"ferrite/cluster/conductor"
+	"ferrite/internal/sim"
+	"ferrite/internal/sim/simtest"
+	"ferrite/internal/testkit/slow"
 	"ferrite/node"
-	"ferrite/sim"
-	"ferrite/sim/simtest"
+	"ferrite/node/inventory/wire"
 )
 
 // arrivingRows are the cases that every way of enrolling must end alike.

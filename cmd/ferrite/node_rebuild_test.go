@@ -19,9 +19,9 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"ferrite/client"
-	"ferrite/conductor"
-	"ferrite/internal/slow"
-	"ferrite/internal/testwait"
+	"ferrite/cluster/conductor"
+	"ferrite/internal/testkit/slow"
+	"ferrite/internal/testkit/testwait"
 )
 
 func readNode(t *testing.T, api *client.Client, name string) *client.Node {

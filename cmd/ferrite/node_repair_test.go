@@ -14,10 +14,10 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
-	"ferrite/conductor"
-	"ferrite/internal/slow"
-	"ferrite/sim"
-	"ferrite/sim/simtest"
+	"ferrite/cluster/conductor"
+	"ferrite/internal/sim"
+	"ferrite/internal/sim/simtest"
+	"ferrite/internal/testkit/slow"
 )
 
 func TestAnActiveNodeGetsAConsoleAndRedfishByTheAdvice(t *testing.T) {

@@ -19,7 +19,7 @@ import (
 	"testing"
 	"time"
 
-	"ferrite/internal/testwait"
+	"ferrite/internal/testkit/testwait"
 )
 
 // fakeAPI is as much of the API as "ferrite node" needs: nodes n0001... whose power changes at once, except every tenth's.

@@ -14,7 +14,7 @@ import (
 	"sync"
 	"testing"
 
-	"ferrite/internal/testwait"
+	"ferrite/internal/testkit/testwait"
 	"ferrite/notify"
 	"ferrite/notify/embedded"
 )

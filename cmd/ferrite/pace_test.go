@@ -17,11 +17,11 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"ferrite/client"
-	"ferrite/conductor"
-	"ferrite/internal/slow"
-	"ferrite/internal/testwait"
-	"ferrite/sim"
-	"ferrite/sim/simtest"
+	"ferrite/cluster/conductor"
+	"ferrite/internal/sim"
+	"ferrite/internal/sim/simtest"
+	"ferrite/internal/testkit/slow"
+	"ferrite/internal/testkit/testwait"
 )
 
 // newestJob returns the job that a command has just started, after its end.

@@ -16,7 +16,7 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
-	"ferrite/internal/slow"
+	"ferrite/internal/testkit/slow"
 )
 
 var linkToFile = regexp.MustCompile(`\]\(([^):# ]+)[)#]`)

@@ -20,7 +20,7 @@ import (
 	"testing"
 	"time"
 
-	"ferrite/internal/slow"
+	"ferrite/internal/testkit/slow"
 )
 
 // starts are the command lines of "ferrite serve" that the packages have.

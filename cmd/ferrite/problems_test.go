@@ -14,11 +14,11 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"ferrite/client"
-	"ferrite/conductor"
-	"ferrite/internal/slow"
-	"ferrite/internal/testwait"
-	"ferrite/sim"
-	"ferrite/sim/simtest"
+	"ferrite/cluster/conductor"
+	"ferrite/internal/sim"
+	"ferrite/internal/sim/simtest"
+	"ferrite/internal/testkit/slow"
+	"ferrite/internal/testkit/testwait"
 )
 
 func TestBrokenMachinesAreListedAcknowledgedAndKeptOutOfAllocations(t *testing.T) {

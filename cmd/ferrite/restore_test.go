@@ -11,9 +11,9 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
-	"ferrite/conductor"
-	"ferrite/conductor/clusterkey"
-	"ferrite/internal/slow"
+	"ferrite/cluster/clusterkey"
+	"ferrite/cluster/conductor"
+	"ferrite/internal/testkit/slow"
 	"ferrite/persistence/datadir"
 	"ferrite/persistence/seal"
 )

@@ -15,11 +15,11 @@ import (
 
 	"github.com/rogpeppe/go-internal/testscript"
 
-	"ferrite/cmd/ferrite/internal/settings"
-	"ferrite/cmd/ferrite/internal/ui"
-	"ferrite/internal/launch"
-	"ferrite/internal/slow"
-	"ferrite/internal/testwait"
+	"ferrite/cmd/ferrite/internal/cli/settings"
+	"ferrite/cmd/ferrite/internal/cli/ui"
+	"ferrite/internal/host/launch"
+	"ferrite/internal/testkit/slow"
+	"ferrite/internal/testkit/testwait"
 )
 
 func TestMain(m *testing.M) {

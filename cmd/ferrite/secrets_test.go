@@ -13,7 +13,7 @@ import (
 
 	"github.com/stretchr/testify/assert"
 
-	"ferrite/internal/tokentext"
+	"ferrite/httpapi/tokentext"
 )
 
 func TestSecretsStatusTellsPrograms(t *testing.T) {

@@ -13,8 +13,8 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
-	"ferrite/cmd/ferrite/internal/cmdutil"
-	"ferrite/cmd/ferrite/internal/settings"
+	"ferrite/cmd/ferrite/internal/cli/cmdutil"
+	"ferrite/cmd/ferrite/internal/cli/settings"
 )
 
 func TestCommandsFindTheInstalledSettings(t *testing.T) {

@@ -15,7 +15,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"ferrite/client"
-	"ferrite/inventory/selector"
+	"ferrite/node/inventory/selector"
 )
 
 // changesNoTarget are the commands with targets that need no waves. A new command needs them until it is listed here.

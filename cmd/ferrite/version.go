@@ -15,9 +15,9 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"ferrite/cmd/ferrite/internal/cmdutil"
-	"ferrite/cmd/ferrite/internal/ui"
-	"ferrite/inventory/wire"
+	"ferrite/cmd/ferrite/internal/cli/cmdutil"
+	"ferrite/cmd/ferrite/internal/cli/ui"
+	"ferrite/node/inventory/wire"
 	"ferrite/persistence/raftstore"
 )
 

@@ -13,7 +13,7 @@ import (
 	"strings"
 	"testing"
 
-	"ferrite/internal/slow"
+	"ferrite/internal/testkit/slow"
 )
 
 // The table of formats in docs/development/FORMATS.md matches this binary.

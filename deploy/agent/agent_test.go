@@ -26,7 +26,7 @@ import (
 
 	"go.uber.org/goleak"
 
-	"ferrite/internal/memnet"
+	"ferrite/internal/testkit/memnet"
 )
 
 func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }

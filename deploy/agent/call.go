@@ -17,9 +17,9 @@ import (
 	"sync/atomic"
 	"time"
 
-	"ferrite/internal/ctxtime"
-	"ferrite/internal/jsonvalue"
-	"ferrite/internal/redact"
+	"ferrite/internal/sched/ctxtime"
+	"ferrite/internal/text/jsonvalue"
+	"ferrite/internal/text/redact"
 )
 
 // Commands returns the commands that the agent has received since its start, and its start time.

@@ -13,7 +13,7 @@ import (
 	"unicode"
 	"unicode/utf8"
 
-	"ferrite/internal/jsonvalue"
+	"ferrite/internal/text/jsonvalue"
 )
 
 // Status is the state of a command.

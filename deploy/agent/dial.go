@@ -14,7 +14,7 @@ import (
 	"net"
 	"slices"
 
-	"ferrite/internal/trust"
+	"ferrite/internal/netutil/trust"
 )
 
 // talkingTo is the key of a request's context under which its agent is found. The transport keeps connections by host name;

@@ -14,7 +14,7 @@ import (
 	"sync/atomic"
 	"time"
 
-	"ferrite/internal/jsontext"
+	"ferrite/internal/text/jsontext"
 )
 
 // slowestLink is the rate, in bytes per second, at which a config drive still arrives in time.

@@ -8,7 +8,7 @@ import (
 	"slices"
 	"strings"
 
-	"ferrite/internal/prose"
+	"ferrite/internal/text/prose"
 )
 
 // known are the parameters that every agent with a token takes for its synchronous commands. One that it does not know

@@ -11,7 +11,7 @@ import (
 	"slices"
 	"strings"
 
-	"ferrite/internal/jsonvalue"
+	"ferrite/internal/text/jsonvalue"
 )
 
 // Offer is what an agent can do, as get_..._steps reported.

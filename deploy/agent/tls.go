@@ -6,7 +6,7 @@ package agent
 import (
 	"crypto/tls"
 
-	"ferrite/internal/ciphers"
+	"ferrite/internal/netutil/ciphers"
 )
 
 // TLS restricts the connections to agents. They get it at their lookup, and newer ones apply it to their downloads too.

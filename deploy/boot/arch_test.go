@@ -10,7 +10,7 @@ import (
 	"github.com/insomniacslk/dhcp/iana"
 	"github.com/stretchr/testify/require"
 
-	"ferrite/internal/cpuarch"
+	"ferrite/internal/host/cpuarch"
 )
 
 func TestProxyDHCPNamesIPXEByArchitecture(t *testing.T) {

@@ -14,7 +14,7 @@ import (
 
 	"pgregory.net/rapid"
 
-	"ferrite/internal/slow"
+	"ferrite/internal/testkit/slow"
 )
 
 var full = Params{

@@ -11,8 +11,8 @@ import (
 	"net/url"
 	"strings"
 
-	"ferrite/internal/cpuarch"
-	"ferrite/internal/placeholder"
+	"ferrite/internal/host/cpuarch"
+	"ferrite/node/placeholder"
 )
 
 // longestSerial bounds a serial number, in characters.

@@ -9,7 +9,7 @@ import (
 	"net/url"
 	"strings"
 
-	"ferrite/internal/cpuarch"
+	"ferrite/internal/host/cpuarch"
 )
 
 // OwnTFTP stands for the address at which dnsmasq has received a machine's request.

@@ -11,7 +11,7 @@ import (
 	"path/filepath"
 	"time"
 
-	"ferrite/internal/confined"
+	"ferrite/internal/host/confined"
 )
 
 // File is a kernel or a ramdisk. Its user closes Content.

@@ -10,7 +10,7 @@ import (
 	"regexp"
 	"strings"
 
-	"ferrite/internal/cpuarch"
+	"ferrite/internal/host/cpuarch"
 )
 
 // The builds of iPXE that firmware loads by TFTP, as Debian names them.

@@ -14,7 +14,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"ferrite/internal/slow"
+	"ferrite/internal/testkit/slow"
 )
 
 const debianGRUB = "/usr/lib/grub/x86_64-efi/monolithic/gcdx64.efi"

@@ -17,7 +17,7 @@ import (
 	"github.com/insomniacslk/dhcp/dhcpv4/server4"
 	"github.com/insomniacslk/dhcp/iana"
 
-	"ferrite/internal/cpuarch"
+	"ferrite/internal/host/cpuarch"
 )
 
 // ProxyPorts are the UDP ports of proxy-DHCP: firmware broadcasts to the first, and may confirm an offer at the second.

@@ -11,7 +11,7 @@ import (
 	"slices"
 
 	"ferrite/deploy/boot"
-	"ferrite/internal/cpuarch"
+	"ferrite/internal/host/cpuarch"
 	"ferrite/node"
 )
 

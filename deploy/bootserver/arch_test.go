@@ -16,8 +16,8 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"ferrite/deploy/boot"
-	"ferrite/internal/cpuarch"
-	"ferrite/internal/cpuarch/archtest"
+	"ferrite/internal/host/cpuarch"
+	"ferrite/internal/host/cpuarch/archtest"
 	"ferrite/node"
 )
 

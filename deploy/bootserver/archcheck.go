@@ -8,7 +8,7 @@ import (
 	"maps"
 	"slices"
 
-	"ferrite/internal/cpuarch"
+	"ferrite/internal/host/cpuarch"
 	"ferrite/node"
 )
 

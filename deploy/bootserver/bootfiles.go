@@ -12,7 +12,7 @@ import (
 
 	"ferrite/deploy/boot"
 	"ferrite/deploy/image"
-	"ferrite/internal/urlhosts"
+	"ferrite/internal/netutil/urlhosts"
 	"ferrite/node"
 )
 

@@ -20,8 +20,8 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"ferrite/deploy/image"
-	"ferrite/inventory"
 	"ferrite/node"
+	"ferrite/node/inventory"
 	"ferrite/persistence"
 )
 

@@ -15,9 +15,9 @@ import (
 	"time"
 
 	"ferrite/deploy/boot"
-	"ferrite/internal/answerfile"
-	"ferrite/internal/ctxtime"
-	"ferrite/internal/prose"
+	"ferrite/deploy/instance/answerfile"
+	"ferrite/internal/sched/ctxtime"
+	"ferrite/internal/text/prose"
 	"ferrite/node"
 )
 

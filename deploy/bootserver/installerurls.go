@@ -11,7 +11,7 @@ import (
 	"time"
 
 	"ferrite/deploy/boot"
-	"ferrite/internal/answerfile"
+	"ferrite/deploy/instance/answerfile"
 	"ferrite/node"
 )
 

@@ -9,7 +9,7 @@ import (
 	"net/url"
 	"path/filepath"
 
-	"ferrite/internal/cpuarch"
+	"ferrite/internal/host/cpuarch"
 	"ferrite/node"
 )
 

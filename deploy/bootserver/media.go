@@ -19,9 +19,9 @@ import (
 
 	"ferrite/deploy/boot"
 	"ferrite/deploy/image"
-	"ferrite/internal/cpuarch"
-	"ferrite/internal/hostaddr"
+	"ferrite/internal/host/cpuarch"
 	"ferrite/node"
+	"ferrite/node/inventory/hostaddr"
 )
 
 // isoLifetime is long because a ramdisk instance boots its CD again after years. The node's record ends a URL, see isoSubject.

@@ -8,8 +8,8 @@ import (
 
 	"github.com/stretchr/testify/assert"
 
-	"ferrite/internal/hostaddr"
 	"ferrite/node"
+	"ferrite/node/inventory/hostaddr"
 )
 
 func TestOnlyItsOwnDeploymentBorrowsTheAddressOfAnInstance(t *testing.T) {

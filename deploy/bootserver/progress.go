@@ -8,8 +8,8 @@ import (
 	"context"
 	"time"
 
-	"ferrite/inventory"
 	"ferrite/node"
+	"ferrite/node/inventory"
 )
 
 // progressDelay holds a report back, so that a machine that has advanced by then costs no log entry.

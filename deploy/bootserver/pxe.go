@@ -14,7 +14,7 @@ import (
 	"golang.org/x/sync/errgroup"
 
 	"ferrite/deploy/boot"
-	"ferrite/internal/cpuarch"
+	"ferrite/internal/host/cpuarch"
 )
 
 // Validate names a setting that lacks another.

@@ -18,7 +18,7 @@ import (
 	"strings"
 
 	"ferrite/deploy/boot"
-	"ferrite/internal/redact"
+	"ferrite/internal/text/redact"
 	"ferrite/node"
 )
 

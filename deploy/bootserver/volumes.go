@@ -10,8 +10,8 @@ import (
 	"slices"
 
 	"ferrite/deploy/boot"
-	"ferrite/inventory"
 	"ferrite/node"
+	"ferrite/node/inventory"
 	"ferrite/persistence"
 )
 

@@ -13,7 +13,7 @@ import (
 	"strings"
 
 	"ferrite/deploy/internal/padded"
-	"ferrite/internal/textfile"
+	"ferrite/internal/text/textfile"
 )
 
 // maxLayers bounds how often a file is decoded or unpacked. Gzipped user data that was packed for the API has three layers.

@@ -17,7 +17,7 @@ import (
 
 	"pgregory.net/rapid"
 
-	"ferrite/internal/slow"
+	"ferrite/internal/testkit/slow"
 )
 
 var someNode = Node{UUID: "11111111-2222-4333-8444-555555555555", Name: "r01n01"}

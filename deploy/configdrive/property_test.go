@@ -18,7 +18,7 @@ import (
 
 	"pgregory.net/rapid"
 
-	"ferrite/internal/slow"
+	"ferrite/internal/testkit/slow"
 )
 
 // unpackAsAgent decodes a drive as the agent does.

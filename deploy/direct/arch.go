@@ -9,7 +9,7 @@ import (
 	"fmt"
 	"slices"
 
-	"ferrite/internal/cpuarch"
+	"ferrite/internal/host/cpuarch"
 	"ferrite/node"
 )
 

@@ -10,8 +10,8 @@ import (
 	"path/filepath"
 	"regexp"
 
-	"ferrite/internal/rootdevice"
 	"ferrite/node"
+	"ferrite/node/rootdevice"
 )
 
 // openStackImage matches a URL of Glance or Swift, and the bare UUID of a Glance image.

@@ -16,12 +16,12 @@ import (
 	"ferrite/deploy/image"
 	"ferrite/deploy/imageserver"
 	"ferrite/deploy/imageserver/registry"
-	"ferrite/internal/byteshare"
 	"ferrite/internal/diskimage"
-	"ferrite/internal/rootdevice"
-	"ferrite/inventory"
+	"ferrite/internal/sched/byteshare"
 	"ferrite/node"
 	"ferrite/node/gate"
+	"ferrite/node/inventory"
+	"ferrite/node/rootdevice"
 )
 
 // Config is what a conductor's agents have in common.

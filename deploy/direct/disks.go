@@ -11,9 +11,9 @@ import (
 	"ferrite/bmc"
 	"ferrite/deploy/agent"
 	"ferrite/deploy/instance"
-	"ferrite/internal/rootdevice"
 	"ferrite/node"
 	"ferrite/node/flowplan"
+	"ferrite/node/rootdevice"
 )
 
 // unlisted returns the node and the disks for a command that needs no listing. Only a skip list needs the disks.

@@ -13,8 +13,8 @@ import (
 
 	"ferrite/bmc"
 	"ferrite/deploy/agent"
-	"ferrite/internal/ctxtime"
-	"ferrite/internal/wallclock"
+	"ferrite/internal/host/wallclock"
+	"ferrite/internal/sched/ctxtime"
 	"ferrite/node"
 )
 

@@ -16,7 +16,7 @@ import (
 
 	"ferrite/bmc"
 	"ferrite/deploy/agent"
-	"ferrite/internal/memnet"
+	"ferrite/internal/testkit/memnet"
 	"ferrite/node"
 )
 

@@ -16,7 +16,7 @@ import (
 
 	"ferrite/bmc"
 	"ferrite/deploy/agent"
-	"ferrite/internal/wallclock"
+	"ferrite/internal/host/wallclock"
 	"ferrite/node"
 )
 

@@ -15,7 +15,7 @@ import (
 	"ferrite/deploy/configdrive"
 	"ferrite/deploy/image"
 	"ferrite/deploy/instance"
-	"ferrite/internal/redact"
+	"ferrite/internal/text/redact"
 	"ferrite/node"
 )
 

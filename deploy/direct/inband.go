@@ -13,9 +13,9 @@ import (
 	"github.com/GehirnInc/crypt/sha256_crypt"
 
 	"ferrite/bmc"
-	"ferrite/internal/rootdevice"
 	"ferrite/node"
 	"ferrite/node/gate"
+	"ferrite/node/rootdevice"
 )
 
 // AgentSkills is what the interfaces named "agent" can do. RAID steps are the agent's own and run through the deploy interface.

@@ -12,7 +12,7 @@ import (
 	"ferrite/bmc"
 	"ferrite/deploy/agent"
 	"ferrite/deploy/recognize"
-	"ferrite/internal/jsonvalue"
+	"ferrite/internal/text/jsonvalue"
 	"ferrite/node"
 )
 

@@ -10,8 +10,8 @@ import (
 	"strings"
 
 	"ferrite/deploy/agent"
-	"ferrite/internal/rootdevice"
 	"ferrite/node"
+	"ferrite/node/rootdevice"
 )
 
 // params returns the parameters that all step commands share: the node fields that an agent reads. URLs of inject_files may quote them.

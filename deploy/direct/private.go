@@ -11,7 +11,7 @@ import (
 
 	"ferrite/deploy/configdrive"
 	"ferrite/deploy/image"
-	"ferrite/internal/redact"
+	"ferrite/internal/text/redact"
 	"ferrite/node"
 )
 

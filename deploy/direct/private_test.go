@@ -23,7 +23,7 @@ import (
 	"ferrite/deploy/configdrive"
 	"ferrite/deploy/image"
 	"ferrite/internal/diskimage"
-	"ferrite/internal/urlhosts"
+	"ferrite/internal/netutil/urlhosts"
 	"ferrite/node"
 )
 

@@ -18,7 +18,7 @@ import (
 
 	"ferrite/bmc"
 	"ferrite/deploy/image"
-	"ferrite/internal/redact"
+	"ferrite/internal/text/redact"
 	"ferrite/node"
 )
 

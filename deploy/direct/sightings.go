@@ -8,7 +8,7 @@ import (
 	"sync"
 	"time"
 
-	"ferrite/inventory"
+	"ferrite/node/inventory"
 )
 
 // sighting is an agent's listing beside its node's inventory. Neither is written after it has been decoded.

@@ -13,8 +13,8 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"ferrite/deploy/agent"
-	"ferrite/inventory"
 	"ferrite/node"
+	"ferrite/node/inventory"
 )
 
 func TestASightingServesOnlyItsFlowAnswerAndCommand(t *testing.T) { // D2, D3

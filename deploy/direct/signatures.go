@@ -9,7 +9,7 @@ import (
 	"time"
 
 	"ferrite/deploy/agent"
-	"ferrite/internal/rootdevice"
+	"ferrite/node/rootdevice"
 )
 
 // signaturesWait bounds the wait for an agent's logs. It runs lshw for them.

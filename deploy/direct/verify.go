@@ -22,7 +22,7 @@ import (
 	"time"
 
 	"ferrite/deploy/image"
-	"ferrite/internal/urlhosts"
+	"ferrite/internal/netutil/urlhosts"
 	"ferrite/node"
 )
 

@@ -10,7 +10,7 @@ import (
 	"strings"
 	"time"
 
-	"ferrite/internal/cpuarch"
+	"ferrite/internal/host/cpuarch"
 )
 
 // architectureWait is short, because a request waits for it and the source may be one that only machines reach.

@@ -17,8 +17,8 @@ import (
 	"ferrite/deploy/imageserver"
 	"ferrite/deploy/imageserver/registry"
 	"ferrite/internal/diskimage"
-	"ferrite/internal/urlhosts"
-	"ferrite/openstack/glance"
+	"ferrite/internal/netutil/urlhosts"
+	"ferrite/internal/openstack/glance"
 )
 
 // Config holds the settings of a Cache.

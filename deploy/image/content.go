@@ -17,9 +17,9 @@ import (
 	"github.com/klauspost/compress/gzip"
 	"github.com/lima-vm/go-qcow2reader/image/qcow2"
 
-	"ferrite/internal/confined"
 	"ferrite/internal/diskimage"
-	"ferrite/internal/httprange"
+	"ferrite/internal/host/confined"
+	"ferrite/internal/netutil/httprange"
 )
 
 // Examine reads what an image on a web server holds, with a few short requests. What the server does not deliver stays unknown.

@@ -18,7 +18,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"ferrite/internal/diskimage"
-	"ferrite/internal/slow"
+	"ferrite/internal/testkit/slow"
 )
 
 // samples makes images of 64 MiB with the programs that people make them with. The one that is unpacked has 4 MiB, because unpacking is

@@ -16,8 +16,8 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
-	"ferrite/internal/testwait"
-	"ferrite/internal/urlhosts"
+	"ferrite/internal/netutil/urlhosts"
+	"ferrite/internal/testkit/testwait"
 )
 
 // current returns the bytes of a source's copy, or the error's text.

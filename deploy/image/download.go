@@ -12,7 +12,7 @@ import (
 	"os"
 	"time"
 
-	"ferrite/internal/ctxtime"
+	"ferrite/internal/sched/ctxtime"
 )
 
 // maxAttempts is how many attempts in a row may fail without getting further than an earlier one.

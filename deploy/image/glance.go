@@ -14,10 +14,10 @@ import (
 	"strings"
 	"time"
 
-	"ferrite/internal/ctxtime"
-	"ferrite/internal/httprange"
-	"ferrite/openstack"
-	"ferrite/openstack/glance"
+	"ferrite/internal/netutil/httprange"
+	"ferrite/internal/openstack"
+	"ferrite/internal/openstack/glance"
+	"ferrite/internal/sched/ctxtime"
 )
 
 // The cache reads Glance with the conductors' account, so its callers must check who may have an image. Get takes one only from FromGlance,

@@ -15,9 +15,9 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
-	"ferrite/openstack"
-	"ferrite/openstack/glance"
-	"ferrite/sim/simcloud"
+	"ferrite/internal/openstack"
+	"ferrite/internal/openstack/glance"
+	"ferrite/internal/sim/simcloud"
 )
 
 const glanceData = "GET images/{id}/file"

@@ -16,11 +16,11 @@ import (
 	"time"
 
 	"ferrite/deploy/imageserver/registry"
-	"ferrite/internal/confined"
-	"ferrite/internal/httprange"
-	"ferrite/internal/redact"
-	"ferrite/internal/urlhosts"
-	"ferrite/openstack"
+	"ferrite/internal/host/confined"
+	"ferrite/internal/netutil/httprange"
+	"ferrite/internal/netutil/urlhosts"
+	"ferrite/internal/openstack"
+	"ferrite/internal/text/redact"
 )
 
 const probeTimeout = 10 * time.Second

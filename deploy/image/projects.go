@@ -3,7 +3,7 @@
 
 package image
 
-import "ferrite/internal/redact"
+import "ferrite/internal/text/redact"
 
 // ownKey names a project's own entry for the image with a key.
 func (s Source) ownKey(key string) string { return versionKey("file", key, s.Project) }

@@ -10,7 +10,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"ferrite/internal/testwait"
+	"ferrite/internal/testkit/testwait"
 )
 
 func TestAChecksumDoesNotOpenAnotherProjectsPrivateImage(t *testing.T) { // A6

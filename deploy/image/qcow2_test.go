@@ -15,7 +15,7 @@ import (
 	"testing"
 	"time"
 
-	"ferrite/internal/slow"
+	"ferrite/internal/testkit/slow"
 )
 
 // sampleDisk has random, empty and compressible stretches, and ends in the middle of a cluster.

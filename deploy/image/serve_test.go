@@ -10,7 +10,7 @@ import (
 	"testing"
 	"time"
 
-	"ferrite/internal/testwait"
+	"ferrite/internal/testkit/testwait"
 )
 
 // watched is a client that reports each chunk.

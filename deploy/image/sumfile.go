@@ -9,7 +9,7 @@ import (
 	"regexp"
 	"strings"
 
-	"ferrite/internal/textfile"
+	"ferrite/internal/text/textfile"
 )
 
 var (

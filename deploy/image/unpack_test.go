@@ -19,7 +19,7 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
-	"ferrite/internal/slow"
+	"ferrite/internal/testkit/slow"
 )
 
 func gzipped(t *testing.T, data []byte) []byte {

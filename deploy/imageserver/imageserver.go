@@ -19,9 +19,9 @@ import (
 	"strconv"
 	"strings"
 
-	"ferrite/internal/ciphers"
-	"ferrite/internal/textfile"
-	"ferrite/internal/trust"
+	"ferrite/internal/netutil/ciphers"
+	"ferrite/internal/netutil/trust"
+	"ferrite/internal/text/textfile"
 )
 
 // Config holds the settings for the servers of images, kernels and other files.

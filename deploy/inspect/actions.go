@@ -10,8 +10,8 @@ import (
 	"slices"
 	"strings"
 
-	"ferrite/internal/ruletext"
-	"ferrite/inventory/wire"
+	"ferrite/node/inventory/ruletext"
+	"ferrite/node/inventory/wire"
 )
 
 // act runs one action.

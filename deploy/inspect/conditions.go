@@ -10,7 +10,7 @@ import (
 	"slices"
 	"strings"
 
-	"ferrite/internal/ruletext"
+	"ferrite/node/inventory/ruletext"
 )
 
 // evaluate checks one condition.

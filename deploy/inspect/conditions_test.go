@@ -6,7 +6,7 @@ package inspect
 import (
 	"testing"
 
-	"ferrite/inventory"
+	"ferrite/node/inventory"
 )
 
 // A field that does not exist is its own text, and values are spelled as Python spells them.

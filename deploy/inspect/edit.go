@@ -8,8 +8,8 @@ import (
 	"slices"
 	"strings"
 
-	"ferrite/internal/ruletext"
-	"ferrite/inventory/wire"
+	"ferrite/node/inventory/ruletext"
+	"ferrite/node/inventory/wire"
 )
 
 // field names a field of the node, or of the port with that index.

@@ -11,8 +11,8 @@ import (
 	"slices"
 	"strings"
 
-	"ferrite/internal/rootdevice"
 	"ferrite/node"
+	"ferrite/node/rootdevice"
 )
 
 // hooks by Ironic's names.

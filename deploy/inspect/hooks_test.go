@@ -8,9 +8,9 @@ import (
 	"strings"
 	"testing"
 
-	"ferrite/inventory"
-	"ferrite/inventory/wire"
 	"ferrite/node"
+	"ferrite/node/inventory"
+	"ferrite/node/inventory/wire"
 )
 
 func TestRootDeviceFollowsTheAgentsHints(t *testing.T) {

@@ -12,9 +12,9 @@ import (
 	"strings"
 
 	"ferrite/deploy/recognize"
-	"ferrite/internal/prose"
-	"ferrite/inventory"
+	"ferrite/internal/text/prose"
 	"ferrite/node"
+	"ferrite/node/inventory"
 )
 
 // Config says how inventories are processed.

@@ -13,9 +13,9 @@ import (
 	"strings"
 	"testing"
 
-	"ferrite/inventory"
-	"ferrite/inventory/wire"
 	"ferrite/node"
+	"ferrite/node/inventory"
+	"ferrite/node/inventory/wire"
 )
 
 const sample = `{"inventory":{"interfaces":[

@@ -9,9 +9,9 @@ import (
 	"maps"
 	"slices"
 
-	"ferrite/internal/ruletext"
-	"ferrite/inventory/wire"
 	"ferrite/node"
+	"ferrite/node/inventory/ruletext"
+	"ferrite/node/inventory/wire"
 )
 
 // maxExpanded bounds what all placeholders of one inspection expand to: a rule can copy plugin data into itself in a loop.

@@ -10,9 +10,9 @@ import (
 	"slices"
 	"strings"
 
-	"ferrite/internal/lldp"
-	"ferrite/inventory"
 	"ferrite/node"
+	"ferrite/node/inventory"
+	"ferrite/node/inventory/lldp"
 )
 
 // nic is a network interface of the inventory that has a usable MAC address.

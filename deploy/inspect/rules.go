@@ -9,7 +9,7 @@ import (
 	"slices"
 	"strings"
 
-	"ferrite/inventory"
+	"ferrite/node/inventory"
 )
 
 // arguments of a condition or action by name, placeholders replaced.

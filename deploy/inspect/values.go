@@ -10,7 +10,7 @@ import (
 	"strconv"
 	"strings"
 
-	"ferrite/inventory/wire"
+	"ferrite/node/inventory/wire"
 )
 
 // lookup follows object keys and list indexes.

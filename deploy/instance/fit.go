@@ -10,8 +10,8 @@ import (
 	"strings"
 
 	"ferrite/deploy/configdrive"
-	"ferrite/internal/rootdevice"
 	"ferrite/node"
+	"ferrite/node/rootdevice"
 )
 
 // HasPartitionImage reports whether a node's image is one file system, for which the agent makes the partitions.

@@ -13,10 +13,10 @@ import (
 	"slices"
 	"strings"
 
+	"ferrite/deploy/image/imagename"
 	"ferrite/internal/diskimage"
 	"ferrite/internal/errcode"
-	"ferrite/internal/imagename"
-	"ferrite/internal/redact"
+	"ferrite/internal/text/redact"
 	"ferrite/node"
 )
 

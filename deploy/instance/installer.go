@@ -13,11 +13,11 @@ import (
 	"strings"
 	"time"
 
-	"ferrite/internal/answerfile"
-	"ferrite/internal/hostaddr"
-	"ferrite/internal/prose"
-	"ferrite/internal/redact"
+	"ferrite/deploy/instance/answerfile"
+	"ferrite/internal/text/prose"
+	"ferrite/internal/text/redact"
 	"ferrite/node"
+	"ferrite/node/inventory/hostaddr"
 )
 
 // Installer is a system's own setup program, as a user asks for it. Package client documents the fields.

@@ -9,9 +9,9 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"ferrite/internal/answerfile"
-	"ferrite/internal/hostaddr"
+	"ferrite/deploy/instance/answerfile"
 	"ferrite/node"
+	"ferrite/node/inventory/hostaddr"
 )
 
 func kickstart(answers string) Request {

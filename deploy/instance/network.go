@@ -12,8 +12,8 @@ import (
 	"strconv"
 	"strings"
 
-	"ferrite/internal/hostaddr"
-	"ferrite/inventory"
+	"ferrite/node/inventory"
+	"ferrite/node/inventory/hostaddr"
 )
 
 // network returns the network_data for the request's ip, bond and VLAN. All else is what the instance would have had.

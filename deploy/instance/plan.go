@@ -12,9 +12,9 @@ import (
 	"strings"
 
 	"ferrite/internal/diskimage"
-	"ferrite/internal/hostaddr"
-	"ferrite/inventory"
 	"ferrite/node"
+	"ferrite/node/inventory"
+	"ferrite/node/inventory/hostaddr"
 )
 
 // Machine is what a plan knows of a node.

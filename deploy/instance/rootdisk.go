@@ -9,8 +9,8 @@ import (
 	"reflect"
 
 	"ferrite/internal/diskimage"
-	"ferrite/internal/rootdevice"
 	"ferrite/node"
+	"ferrite/node/rootdevice"
 )
 
 // chooseDisk stores the user's choice as a hint, names the disk that the agent is expected to take, and checks the image against it.

@@ -14,9 +14,9 @@ import (
 	"ferrite/bmc"
 	"ferrite/internal/diskimage"
 	"ferrite/internal/errcode"
+	"ferrite/internal/openstack"
 	"ferrite/node"
 	"ferrite/node/flowplan"
-	"ferrite/openstack"
 	"ferrite/persistence"
 )
 

@@ -12,9 +12,9 @@ import (
 	"sync"
 
 	"ferrite/bmc"
+	"ferrite/internal/openstack"
 	"ferrite/node"
 	"ferrite/node/flowplan"
-	"ferrite/openstack"
 )
 
 // run is the check of one request.

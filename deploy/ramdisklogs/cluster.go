@@ -16,7 +16,7 @@ import (
 	"sync"
 	"time"
 
-	"ferrite/internal/logbundle"
+	"ferrite/deploy/ramdisklogs/logbundle"
 	"ferrite/node"
 )
 

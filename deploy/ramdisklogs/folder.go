@@ -15,7 +15,7 @@ import (
 	"strings"
 	"sync"
 
-	"ferrite/internal/logbundle"
+	"ferrite/deploy/ramdisklogs/logbundle"
 	"ferrite/node"
 )
 

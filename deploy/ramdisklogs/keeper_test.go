@@ -20,7 +20,7 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
-	"ferrite/internal/logbundle"
+	"ferrite/deploy/ramdisklogs/logbundle"
 	"ferrite/node"
 )
 

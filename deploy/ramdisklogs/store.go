@@ -11,8 +11,8 @@ import (
 	"slices"
 	"strings"
 
-	"ferrite/internal/logbundle"
-	"ferrite/internal/redact"
+	"ferrite/deploy/ramdisklogs/logbundle"
+	"ferrite/internal/text/redact"
 	"ferrite/node"
 )
 

@@ -4,8 +4,8 @@
 package recognize
 
 import (
-	"ferrite/inventory"
 	"ferrite/node"
+	"ferrite/node/inventory"
 	"ferrite/node/protection"
 )
 

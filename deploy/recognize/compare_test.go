@@ -13,8 +13,8 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
-	"ferrite/inventory"
 	"ferrite/node"
+	"ferrite/node/inventory"
 )
 
 var drivers = node.Drivers{"ipmi": {Kinds: []string{"power"}, Reach: node.Reach{Address: "address"}}}

@@ -11,11 +11,11 @@ import (
 	"slices"
 	"strings"
 
-	"ferrite/internal/placeholder"
-	"ferrite/internal/prose"
-	"ferrite/internal/rootdevice"
-	"ferrite/inventory"
+	"ferrite/internal/text/prose"
 	"ferrite/node"
+	"ferrite/node/inventory"
+	"ferrite/node/placeholder"
+	"ferrite/node/rootdevice"
 )
 
 // report is what an agent says about which machine it runs on. A zero field is unknown.

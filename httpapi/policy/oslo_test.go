@@ -19,7 +19,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"ferrite/httpapi/policy/internal/oslo"
-	"ferrite/internal/slow"
+	"ferrite/internal/testkit/slow"
 )
 
 var seed = flag.Uint64("seed", 1, "of the rules and callers that are compared with oslo.policy")

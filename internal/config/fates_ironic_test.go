@@ -11,7 +11,7 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
-	"ferrite/internal/slow"
+	"ferrite/internal/testkit/slow"
 )
 
 // listOptions prints the section, name and type of each option of the installed Ironic, and whether it repeats.

@@ -8,9 +8,9 @@ import (
 	"fmt"
 	"slices"
 
-	"ferrite/internal/rootdevice"
 	"ferrite/node"
 	"ferrite/node/internal/stake"
+	"ferrite/node/rootdevice"
 )
 
 // Fleet finds what other nodes know of a disk.

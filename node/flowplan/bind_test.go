@@ -8,9 +8,9 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"ferrite/internal/rootdevice"
 	"ferrite/node"
 	"ferrite/node/internal/stake"
+	"ferrite/node/rootdevice"
 )
 
 const (

@@ -7,8 +7,8 @@ import (
 	"fmt"
 	"slices"
 
-	"ferrite/internal/rootdevice"
 	"ferrite/node"
+	"ferrite/node/rootdevice"
 )
 
 // smallestArray leaves out the mirror of the EFI partition, which the agent adds to an installation on a software array.

@@ -13,9 +13,9 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
-	"ferrite/internal/rootdevice"
 	"ferrite/node"
 	"ferrite/node/internal/stake"
+	"ferrite/node/rootdevice"
 )
 
 // The labels of this file's disks begin with what is truly on them.

@@ -7,9 +7,9 @@ import (
 	"fmt"
 	"slices"
 
-	"ferrite/internal/rootdevice"
 	"ferrite/node"
 	"ferrite/node/internal/stake"
+	"ferrite/node/rootdevice"
 )
 
 const nameTheRoot = `Name the disk that may be overwritten, as in {"serial": "..."}, in instance_info.root_device or ` +

@@ -8,8 +8,8 @@ import (
 	"fmt"
 	"slices"
 
-	"ferrite/internal/rootdevice"
 	"ferrite/node"
+	"ferrite/node/rootdevice"
 )
 
 // planReturn completes the plan of such a cleaning. It ends with the machine off, like the one that has made the node available.

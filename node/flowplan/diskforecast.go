@@ -6,9 +6,9 @@ package flowplan
 import (
 	"slices"
 
-	"ferrite/internal/rootdevice"
 	"ferrite/node"
 	"ferrite/node/internal/stake"
+	"ferrite/node/rootdevice"
 )
 
 // DiskForecast says what Bind will decide if the machine still has the disks of its newest listing.

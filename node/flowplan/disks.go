@@ -9,9 +9,9 @@ import (
 	"strconv"
 	"strings"
 
-	"ferrite/internal/rootdevice"
 	"ferrite/node"
 	"ferrite/node/internal/stake"
+	"ferrite/node/rootdevice"
 )
 
 // DiskStep is a step of a flow that changes disks, or may.

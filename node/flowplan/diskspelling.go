@@ -8,7 +8,7 @@ import (
 	"maps"
 	"slices"
 
-	"ferrite/internal/rootdevice"
+	"ferrite/node/rootdevice"
 )
 
 // ProblemSkipList is the kind of a problem with the way in which a protection is written. Its reason names no disk.

@@ -8,8 +8,8 @@ import (
 	"encoding/base64"
 	"fmt"
 
-	"ferrite/internal/rootdevice"
 	"ferrite/node"
+	"ferrite/node/rootdevice"
 )
 
 // ProblemInstaller is the kind of a problem that keeps an installer from a node.

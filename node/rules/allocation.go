@@ -7,7 +7,7 @@ import (
 	"slices"
 
 	"ferrite/internal/errcode"
-	"ferrite/internal/prose"
+	"ferrite/internal/text/prose"
 	"ferrite/node"
 )
 

@@ -17,7 +17,7 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
-	"ferrite/conductor/drivers"
+	"ferrite/cluster/conductor/drivers"
 	"ferrite/internal/config"
 	"ferrite/node"
 	"ferrite/node/gate"

@@ -7,8 +7,8 @@ import (
 	"reflect"
 	"slices"
 
-	"ferrite/internal/rootdevice"
 	"ferrite/node"
+	"ferrite/node/rootdevice"
 )
 
 // formerHintsKey is a key under node.DeployedKey, which the next image replaces.

@@ -8,9 +8,9 @@ import (
 	"slices"
 	"strings"
 
-	"ferrite/internal/rootdevice"
 	"ferrite/node"
 	"ferrite/node/internal/stake"
+	"ferrite/node/rootdevice"
 )
 
 // This file keeps the record of a machine's disks (D2, D3, D5). No change of it has a commit of its own.

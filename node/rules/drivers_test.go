@@ -10,7 +10,7 @@ import (
 
 	"ferrite/bmc/fake"
 	"ferrite/bmc/ipmi"
-	"ferrite/conductor/drivers"
+	"ferrite/cluster/conductor/drivers"
 	"ferrite/deploy/direct"
 	"ferrite/internal/config"
 	"ferrite/node"

@@ -8,8 +8,8 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"ferrite/internal/hostaddr"
 	"ferrite/node"
+	"ferrite/node/inventory/hostaddr"
 )
 
 func TestAnAddressOutlastsAFailedTeardown(t *testing.T) {

@@ -8,7 +8,7 @@ import (
 	"strings"
 
 	"ferrite/internal/errcode"
-	"ferrite/internal/prose"
+	"ferrite/internal/text/prose"
 	"ferrite/node"
 )
 

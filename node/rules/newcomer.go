@@ -6,9 +6,9 @@ package rules
 import (
 	"strings"
 
-	"ferrite/internal/cell"
-	"ferrite/internal/placeholder"
+	"ferrite/internal/text/cell"
 	"ferrite/node"
+	"ferrite/node/placeholder"
 )
 
 // This file holds what verification finds against what the node's source has said (F6).

@@ -10,7 +10,7 @@ import (
 	"time"
 
 	"ferrite/internal/errcode"
-	"ferrite/internal/prose"
+	"ferrite/internal/text/prose"
 	"ferrite/node"
 	"ferrite/node/internal/belief"
 )

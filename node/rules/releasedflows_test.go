@@ -11,7 +11,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"ferrite/internal/slow"
+	"ferrite/internal/testkit/slow"
 	"ferrite/node"
 )
 

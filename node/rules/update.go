@@ -11,7 +11,7 @@ import (
 	"strings"
 
 	"ferrite/internal/errcode"
-	"ferrite/internal/prose"
+	"ferrite/internal/text/prose"
 	"ferrite/node"
 )
 

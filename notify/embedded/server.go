@@ -16,7 +16,7 @@ import (
 
 	"github.com/nats-io/nats-server/v2/server"
 
-	"ferrite/internal/openfiles"
+	"ferrite/internal/host/openfiles"
 )
 
 // DefaultListen is where consumers find the server: loopback, NATS's own port.

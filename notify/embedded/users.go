@@ -11,7 +11,7 @@ import (
 	"github.com/nats-io/nats-server/v2/server"
 	"golang.org/x/crypto/bcrypt"
 
-	"ferrite/internal/textfile"
+	"ferrite/internal/text/textfile"
 )
 
 // ourselves is the conductor's user name. The colon keeps a users file from defining it.

@@ -10,7 +10,7 @@ import (
 	"sync"
 	"time"
 
-	"ferrite/openstack"
+	"ferrite/internal/openstack"
 )
 
 // repeatAfter is how long Nova may go on with a request that has timed out, and so overwrite a newer update.

@@ -10,7 +10,7 @@ import (
 
 	"github.com/google/uuid"
 
-	"ferrite/internal/ctxtime"
+	"ferrite/internal/sched/ctxtime"
 	"ferrite/node"
 )
 

@@ -15,9 +15,9 @@ import (
 	"sync/atomic"
 	"time"
 
-	"ferrite/internal/ctxtime"
+	"ferrite/internal/openstack"
+	"ferrite/internal/sched/ctxtime"
 	"ferrite/notify"
-	"ferrite/openstack"
 )
 
 const (

@@ -20,8 +20,8 @@ import (
 	"github.com/stretchr/testify/assert"
 	"go.uber.org/goleak"
 
+	"ferrite/internal/openstack"
 	"ferrite/notify"
-	"ferrite/openstack"
 )
 
 func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }

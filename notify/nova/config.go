@@ -7,7 +7,7 @@ import (
 	"log/slog"
 	"time"
 
-	"ferrite/openstack"
+	"ferrite/internal/openstack"
 )
 
 // Config of a Caller.

@@ -9,7 +9,7 @@ import (
 	"net/http"
 	"slices"
 
-	"ferrite/openstack"
+	"ferrite/internal/openstack"
 )
 
 // event is one of Nova's external events.

@@ -16,9 +16,9 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
-	"ferrite/internal/testwait"
-	"ferrite/inventory"
+	"ferrite/internal/testkit/testwait"
 	"ferrite/node"
+	"ferrite/node/inventory"
 	"ferrite/persistence"
 	"ferrite/persistence/raftstore"
 	"ferrite/persistence/seal"

@@ -18,9 +18,9 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"ferrite/internal/slow"
-	"ferrite/inventory"
+	"ferrite/internal/testkit/slow"
 	"ferrite/node"
+	"ferrite/node/inventory"
 	"ferrite/persistence"
 	"ferrite/persistence/seal"
 	"ferrite/persistence/state"

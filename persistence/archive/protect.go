@@ -8,8 +8,8 @@ import (
 	"strconv"
 	"strings"
 
-	"ferrite/inventory"
 	"ferrite/node"
+	"ferrite/node/inventory"
 	"ferrite/node/rules"
 	"ferrite/persistence"
 	"ferrite/persistence/state"

@@ -14,9 +14,9 @@ import (
 	"github.com/google/uuid"
 	"github.com/hashicorp/raft"
 
-	"ferrite/internal/shared/fact"
 	"ferrite/persistence"
 	"ferrite/persistence/datadir"
+	"ferrite/persistence/fact"
 	"ferrite/persistence/logfile"
 	"ferrite/persistence/seal"
 	"ferrite/persistence/state"

@@ -15,8 +15,8 @@ import (
 	"strings"
 	"testing"
 
-	"ferrite/inventory"
 	"ferrite/node"
+	"ferrite/node/inventory"
 	"ferrite/persistence/raftstore"
 	"ferrite/persistence/seal"
 	"ferrite/persistence/state"

@@ -14,7 +14,7 @@ import (
 	"strings"
 	"testing"
 
-	"ferrite/internal/slow"
+	"ferrite/internal/testkit/slow"
 	"ferrite/node"
 	"ferrite/persistence"
 	"ferrite/persistence/datadir"

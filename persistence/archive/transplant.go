@@ -11,12 +11,12 @@ import (
 
 	"github.com/google/uuid"
 
-	"ferrite/internal/clusterversion"
-	"ferrite/internal/shared/fact"
-	"ferrite/inventory"
 	"ferrite/node"
+	"ferrite/node/inventory"
 	"ferrite/node/rules"
 	"ferrite/persistence"
+	"ferrite/persistence/clusterversion"
+	"ferrite/persistence/fact"
 	"ferrite/persistence/state"
 )
 

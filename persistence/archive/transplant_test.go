@@ -10,7 +10,7 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
-	"ferrite/inventory"
+	"ferrite/node/inventory"
 	"ferrite/persistence"
 	"ferrite/persistence/raftstore"
 	"ferrite/persistence/storetest"

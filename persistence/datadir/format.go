@@ -10,7 +10,7 @@ import (
 	"os"
 	"path/filepath"
 
-	"ferrite/internal/clusterversion"
+	"ferrite/persistence/clusterversion"
 )
 
 // The formats of a data folder (L1). The file FORMAT holds the number that a reader needs, and not the one that its writer knows, so that

@@ -11,7 +11,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"ferrite/internal/clusterversion"
+	"ferrite/persistence/clusterversion"
 )
 
 // The file as the releases write it. Every later version must read it.

@@ -25,7 +25,7 @@ import (
 	wal "github.com/hashicorp/raft-wal"
 	"github.com/hashicorp/raft-wal/types"
 
-	"ferrite/internal/slow"
+	"ferrite/internal/testkit/slow"
 	"ferrite/persistence/datadir"
 	"ferrite/persistence/harm"
 )

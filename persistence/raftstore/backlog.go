@@ -6,7 +6,7 @@ package raftstore
 import (
 	"time"
 
-	"ferrite/internal/fair"
+	"ferrite/internal/sched/fair"
 )
 
 // Backlog describes the changes that wait at one member for their turn in the log. A leader's includes what followers have forwarded.

@@ -12,9 +12,9 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
-	"ferrite/internal/bubble"
-	"ferrite/internal/fair"
-	"ferrite/internal/slow"
+	"ferrite/internal/sched/fair"
+	"ferrite/internal/testkit/bubble"
+	"ferrite/internal/testkit/slow"
 	"ferrite/node"
 	"ferrite/persistence/raftstore"
 )

@@ -17,8 +17,8 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"ferrite/internal/bubble"
-	"ferrite/internal/slow"
+	"ferrite/internal/testkit/bubble"
+	"ferrite/internal/testkit/slow"
 	"ferrite/persistence/raftstore"
 )
 

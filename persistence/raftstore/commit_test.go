@@ -16,9 +16,9 @@ import (
 
 	"github.com/hashicorp/raft"
 
-	"ferrite/internal/bubble"
-	"ferrite/internal/slow"
-	"ferrite/internal/testwait"
+	"ferrite/internal/testkit/bubble"
+	"ferrite/internal/testkit/slow"
+	"ferrite/internal/testkit/testwait"
 	"ferrite/node"
 	"ferrite/persistence"
 	"ferrite/persistence/logfile"

@@ -10,7 +10,7 @@ import (
 	"sync"
 	"time"
 
-	"ferrite/internal/fair"
+	"ferrite/internal/sched/fair"
 	"ferrite/persistence"
 	"ferrite/persistence/state"
 )

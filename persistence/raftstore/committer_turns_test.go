@@ -11,8 +11,8 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"ferrite/internal/fair"
-	"ferrite/internal/fair/fairtest"
+	"ferrite/internal/sched/fair"
+	"ferrite/internal/sched/fair/fairtest"
 )
 
 // steppedCommitter is a committer without its goroutines, so that a test decides when each proposal is answered.

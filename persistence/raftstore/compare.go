@@ -12,7 +12,7 @@ import (
 	"sync"
 	"time"
 
-	"ferrite/internal/ctxtime"
+	"ferrite/internal/sched/ctxtime"
 	"ferrite/node"
 	"ferrite/persistence"
 	"ferrite/persistence/datadir"

@@ -9,9 +9,9 @@ import (
 	"os"
 	"time"
 
-	"ferrite/internal/clusterversion"
 	"ferrite/internal/config"
 	"ferrite/persistence"
+	"ferrite/persistence/clusterversion"
 	"ferrite/persistence/datadir"
 	"ferrite/persistence/logfile"
 	"ferrite/persistence/state"

@@ -8,7 +8,7 @@ import (
 	"log/slog"
 	"time"
 
-	"ferrite/internal/ctxtime"
+	"ferrite/internal/sched/ctxtime"
 	"ferrite/persistence"
 	"ferrite/persistence/state"
 )

@@ -12,8 +12,8 @@ import (
 	"strings"
 	"testing"
 
-	"ferrite/internal/slow"
-	"ferrite/internal/testwait"
+	"ferrite/internal/testkit/slow"
+	"ferrite/internal/testkit/testwait"
 	"ferrite/persistence"
 	"ferrite/persistence/harm"
 	"ferrite/persistence/memory"

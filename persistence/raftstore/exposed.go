@@ -6,7 +6,7 @@ package raftstore
 import (
 	"context"
 
-	"ferrite/internal/ctxtime"
+	"ferrite/internal/sched/ctxtime"
 	"ferrite/node"
 	"ferrite/persistence/state"
 )

@@ -11,7 +11,7 @@ import (
 
 	"github.com/hashicorp/raft"
 
-	"ferrite/internal/fair"
+	"ferrite/internal/sched/fair"
 	"ferrite/persistence"
 	"ferrite/persistence/state"
 )

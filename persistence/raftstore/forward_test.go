@@ -13,7 +13,7 @@ import (
 	"testing"
 	"time"
 
-	"ferrite/internal/testwait"
+	"ferrite/internal/testkit/testwait"
 	"ferrite/persistence"
 	"ferrite/persistence/seal"
 	"ferrite/persistence/state"

@@ -11,7 +11,7 @@ import (
 
 	"github.com/hashicorp/raft"
 
-	"ferrite/internal/gcburst"
+	"ferrite/internal/host/gcburst"
 	"ferrite/node"
 	"ferrite/persistence"
 	"ferrite/persistence/logfile"

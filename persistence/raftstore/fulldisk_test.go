@@ -12,7 +12,7 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
-	"ferrite/internal/slow"
+	"ferrite/internal/testkit/slow"
 	"ferrite/persistence"
 	"ferrite/persistence/raftstore"
 )

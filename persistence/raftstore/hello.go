@@ -11,7 +11,7 @@ import (
 	"slices"
 	"time"
 
-	"ferrite/internal/clusterversion"
+	"ferrite/persistence/clusterversion"
 	"ferrite/persistence/datadir"
 	"ferrite/persistence/state"
 )

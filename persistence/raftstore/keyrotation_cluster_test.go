@@ -16,8 +16,8 @@ import (
 	"testing"
 	"time"
 
-	"ferrite/internal/bubble"
-	"ferrite/internal/slow"
+	"ferrite/internal/testkit/bubble"
+	"ferrite/internal/testkit/slow"
 	"ferrite/node"
 	"ferrite/persistence"
 	"ferrite/persistence/archive"

@@ -9,10 +9,10 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"ferrite/internal/bubble"
-	"ferrite/internal/slow"
-	"ferrite/inventory"
+	"ferrite/internal/testkit/bubble"
+	"ferrite/internal/testkit/slow"
 	"ferrite/node"
+	"ferrite/node/inventory"
 	"ferrite/persistence"
 	"ferrite/persistence/archive"
 	"ferrite/persistence/raftstore"

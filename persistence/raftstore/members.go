@@ -13,9 +13,9 @@ import (
 
 	"github.com/hashicorp/raft"
 
-	"ferrite/internal/clusterversion"
 	"ferrite/node"
 	"ferrite/persistence"
+	"ferrite/persistence/clusterversion"
 	"ferrite/persistence/datadir"
 )
 

@@ -22,9 +22,9 @@ import (
 	"testing"
 	"time"
 
-	"ferrite/internal/bubble"
-	"ferrite/internal/slow"
-	"ferrite/internal/testwait"
+	"ferrite/internal/testkit/bubble"
+	"ferrite/internal/testkit/slow"
+	"ferrite/internal/testkit/testwait"
 	"ferrite/node"
 	"ferrite/persistence"
 	"ferrite/persistence/archive"

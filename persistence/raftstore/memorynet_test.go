@@ -12,7 +12,7 @@ import (
 	"testing"
 	"time"
 
-	"ferrite/internal/memnet"
+	"ferrite/internal/testkit/memnet"
 )
 
 // newMemoryCrowd is newCrowd for a test in a synctest bubble, whose clock stands still while a goroutine waits on a real socket.

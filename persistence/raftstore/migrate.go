@@ -7,7 +7,7 @@ import (
 	"context"
 	"time"
 
-	"ferrite/internal/ctxtime"
+	"ferrite/internal/sched/ctxtime"
 	"ferrite/node"
 	"ferrite/persistence"
 	"ferrite/persistence/state"

@@ -6,8 +6,8 @@ package raftstore
 import (
 	"net"
 
-	"ferrite/internal/clusterversion"
-	"ferrite/internal/shared/fact"
+	"ferrite/persistence/clusterversion"
+	"ferrite/persistence/fact"
 )
 
 // noteVersion remembers which version a peer knows, and its connection if that is not the newest.

@@ -21,8 +21,8 @@ import (
 
 	"github.com/hashicorp/raft"
 
-	"ferrite/internal/slow"
-	"ferrite/internal/testwait"
+	"ferrite/internal/testkit/slow"
+	"ferrite/internal/testkit/testwait"
 	"ferrite/node"
 	"ferrite/persistence"
 	"ferrite/persistence/datadir"

@@ -13,7 +13,7 @@ import (
 
 	"github.com/hashicorp/raft"
 
-	"ferrite/internal/clusterversion"
+	"ferrite/persistence/clusterversion"
 	"ferrite/persistence/datadir"
 )
 

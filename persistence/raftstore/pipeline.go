@@ -11,7 +11,7 @@ import (
 
 	"github.com/hashicorp/raft"
 
-	"ferrite/internal/ctxtime"
+	"ferrite/internal/sched/ctxtime"
 )
 
 // inFlight is how many messages a pipeline has under way. With two, a send returns only when the previous message has its answer.

@@ -10,7 +10,7 @@ import (
 
 	"github.com/hashicorp/raft"
 
-	"ferrite/internal/broadcast"
+	"ferrite/persistence/internal/broadcast"
 )
 
 // loopbackTransport has no pool of connections, because Close would leave those open.

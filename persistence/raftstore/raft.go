@@ -17,10 +17,10 @@ import (
 
 	"github.com/hashicorp/raft"
 
-	"ferrite/internal/broadcast"
 	"ferrite/node"
 	"ferrite/persistence"
 	"ferrite/persistence/datadir"
+	"ferrite/persistence/internal/broadcast"
 	"ferrite/persistence/logfile"
 	"ferrite/persistence/state"
 )

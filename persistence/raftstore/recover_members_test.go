@@ -15,8 +15,8 @@ import (
 	"strings"
 	"testing"
 
-	"ferrite/internal/bubble"
-	"ferrite/internal/slow"
+	"ferrite/internal/testkit/bubble"
+	"ferrite/internal/testkit/slow"
 	"ferrite/persistence/archive"
 	"ferrite/persistence/raftstore"
 )

@@ -16,7 +16,7 @@ import (
 
 	"github.com/hashicorp/raft"
 
-	"ferrite/internal/ctxtime"
+	"ferrite/internal/sched/ctxtime"
 	"ferrite/node"
 	"ferrite/persistence"
 	"ferrite/persistence/datadir"

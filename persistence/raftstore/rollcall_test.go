@@ -10,7 +10,7 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
-	"ferrite/internal/broadcast"
+	"ferrite/persistence/internal/broadcast"
 )
 
 // R1

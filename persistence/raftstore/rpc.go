@@ -18,7 +18,7 @@ import (
 
 	"github.com/hashicorp/raft"
 
-	"ferrite/internal/fair"
+	"ferrite/internal/sched/fair"
 	"ferrite/node"
 	"ferrite/persistence"
 	"ferrite/persistence/state"

@@ -15,7 +15,7 @@ import (
 
 	"github.com/hashicorp/raft"
 
-	"ferrite/internal/rawtcp"
+	"ferrite/internal/netutil/rawtcp"
 	"ferrite/persistence/datadir"
 	"ferrite/persistence/raftstore/internal/progress"
 )

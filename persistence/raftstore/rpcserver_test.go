@@ -8,7 +8,7 @@ import (
 	"strings"
 	"testing"
 
-	"ferrite/internal/slow"
+	"ferrite/internal/testkit/slow"
 )
 
 // dialling names the goroutines that wait for members which are not there.

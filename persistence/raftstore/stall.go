@@ -12,10 +12,10 @@ import (
 
 	"github.com/hashicorp/raft"
 
-	"ferrite/internal/broadcast"
 	"ferrite/internal/config"
-	"ferrite/internal/ctxtime"
+	"ferrite/internal/sched/ctxtime"
 	"ferrite/persistence"
+	"ferrite/persistence/internal/broadcast"
 	"ferrite/persistence/logfile"
 	"ferrite/persistence/raftstore/internal/stall"
 	"ferrite/persistence/storage"

@@ -13,7 +13,7 @@ import (
 	"regexp"
 	"time"
 
-	"ferrite/internal/clusterversion"
+	"ferrite/persistence/clusterversion"
 )
 
 // CheckTLS verifies a conductor's certificate against its own CA, as client and as server, before a peer has to refuse it. hosts are the

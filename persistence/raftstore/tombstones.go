@@ -7,7 +7,7 @@ import (
 	"context"
 	"errors"
 
-	"ferrite/internal/ctxtime"
+	"ferrite/internal/sched/ctxtime"
 	"ferrite/persistence"
 )
 

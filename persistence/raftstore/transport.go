@@ -12,7 +12,7 @@ import (
 
 	"github.com/hashicorp/raft"
 
-	"ferrite/internal/broadcast"
+	"ferrite/persistence/internal/broadcast"
 )
 
 // rpcTime is how long a member has to take more of one of raft's messages, or to answer it (package progress).

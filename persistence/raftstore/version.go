@@ -12,10 +12,10 @@ import (
 	"sync/atomic"
 	"time"
 
-	"ferrite/internal/clusterversion"
-	"ferrite/internal/ctxtime"
+	"ferrite/internal/sched/ctxtime"
 	"ferrite/node"
 	"ferrite/persistence"
+	"ferrite/persistence/clusterversion"
 	"ferrite/persistence/datadir"
 	"ferrite/persistence/state"
 )

@@ -9,9 +9,9 @@ import (
 	"slices"
 	"time"
 
-	"ferrite/internal/clusterversion"
-	"ferrite/internal/ctxtime"
+	"ferrite/internal/sched/ctxtime"
 	"ferrite/persistence"
+	"ferrite/persistence/clusterversion"
 	"ferrite/persistence/state"
 )
 

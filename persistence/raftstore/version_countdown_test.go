@@ -13,9 +13,9 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"ferrite/internal/clusterversion"
-	"ferrite/internal/slow"
+	"ferrite/internal/testkit/slow"
 	"ferrite/persistence"
+	"ferrite/persistence/clusterversion"
 	"ferrite/persistence/raftstore"
 	"ferrite/persistence/state"
 )

@@ -10,9 +10,9 @@ import (
 	"strings"
 	"time"
 
-	"ferrite/internal/clusterversion"
-	"ferrite/internal/shared/fact"
 	"ferrite/persistence"
+	"ferrite/persistence/clusterversion"
+	"ferrite/persistence/fact"
 	"ferrite/persistence/state"
 )
 

@@ -12,9 +12,9 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"ferrite/internal/bubble"
-	"ferrite/internal/clusterversion"
+	"ferrite/internal/testkit/bubble"
 	"ferrite/persistence"
+	"ferrite/persistence/clusterversion"
 	"ferrite/persistence/raftstore"
 	"ferrite/persistence/state"
 )

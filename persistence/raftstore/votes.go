@@ -13,10 +13,10 @@ import (
 
 	"github.com/hashicorp/raft"
 
-	"ferrite/internal/clusterversion"
-	"ferrite/internal/ctxtime"
+	"ferrite/internal/sched/ctxtime"
 	"ferrite/node"
 	"ferrite/persistence"
+	"ferrite/persistence/clusterversion"
 	"ferrite/persistence/datadir"
 )
 

@@ -11,7 +11,7 @@ import (
 
 	"github.com/hashicorp/raft"
 
-	"ferrite/internal/prose"
+	"ferrite/internal/text/prose"
 	"ferrite/persistence"
 	"ferrite/persistence/datadir"
 )

@@ -8,7 +8,7 @@ import (
 	"encoding/json"
 	"testing"
 
-	"ferrite/internal/jsonvalue"
+	"ferrite/internal/text/jsonvalue"
 	"ferrite/node"
 )
 

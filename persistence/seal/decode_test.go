@@ -11,7 +11,7 @@ import (
 	"regexp"
 	"testing"
 
-	"ferrite/internal/jsonvalue"
+	"ferrite/internal/text/jsonvalue"
 	"ferrite/node"
 )
 

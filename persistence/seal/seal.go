@@ -16,8 +16,8 @@ import (
 
 	"golang.org/x/crypto/chacha20poly1305"
 
-	"ferrite/internal/jsonvalue"
-	"ferrite/internal/redact"
+	"ferrite/internal/text/jsonvalue"
+	"ferrite/internal/text/redact"
 	"ferrite/node"
 	"ferrite/persistence/datadir"
 )

@@ -9,8 +9,8 @@ import (
 	"slices"
 	"strings"
 
-	"ferrite/inventory"
 	"ferrite/node"
+	"ferrite/node/inventory"
 	"ferrite/persistence"
 )
 

@@ -9,7 +9,7 @@ import (
 	"reflect"
 	"strconv"
 
-	"ferrite/internal/jsonvalue"
+	"ferrite/internal/text/jsonvalue"
 	"ferrite/node"
 	"ferrite/persistence"
 	"ferrite/persistence/seal"

@@ -12,8 +12,8 @@ import (
 
 	"pgregory.net/rapid"
 
-	"ferrite/inventory"
 	"ferrite/node"
+	"ferrite/node/inventory"
 	"ferrite/persistence"
 	"ferrite/persistence/seal"
 	"ferrite/persistence/storetest"

@@ -11,8 +11,8 @@ import (
 	"strings"
 	"unicode/utf8"
 
-	"ferrite/inventory"
 	"ferrite/node"
+	"ferrite/node/inventory"
 	"ferrite/persistence"
 )
 

@@ -10,9 +10,9 @@ import (
 
 	"github.com/cespare/xxhash/v2"
 
-	"ferrite/internal/shared/fact"
 	"ferrite/node"
 	"ferrite/persistence"
+	"ferrite/persistence/fact"
 	"ferrite/persistence/storage"
 )
 

@@ -4,8 +4,8 @@
 package state
 
 import (
-	"ferrite/internal/jsonvalue"
-	"ferrite/inventory"
+	"ferrite/internal/text/jsonvalue"
+	"ferrite/node/inventory"
 	"ferrite/persistence"
 )
 

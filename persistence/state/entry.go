@@ -11,7 +11,7 @@ import (
 	"slices"
 	"time"
 
-	"ferrite/internal/fair"
+	"ferrite/internal/sched/fair"
 	"ferrite/node"
 	"ferrite/persistence"
 	"ferrite/persistence/datadir"

@@ -8,7 +8,7 @@ import (
 	"context"
 	"regexp"
 
-	"ferrite/internal/redact"
+	"ferrite/internal/text/redact"
 	"ferrite/node"
 	"ferrite/persistence"
 	"ferrite/persistence/seal"

@@ -14,8 +14,8 @@ import (
 	"testing"
 	"time"
 
-	"ferrite/inventory"
 	"ferrite/node"
+	"ferrite/node/inventory"
 	"ferrite/persistence"
 	"ferrite/persistence/seal"
 	"ferrite/persistence/storetest"

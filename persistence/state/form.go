@@ -9,7 +9,7 @@ import (
 	"slices"
 	"strconv"
 
-	"ferrite/internal/jsonvalue"
+	"ferrite/internal/text/jsonvalue"
 	"ferrite/node"
 	"ferrite/persistence"
 )

@@ -13,8 +13,8 @@ import (
 	"strings"
 	"testing"
 
-	"ferrite/inventory"
 	"ferrite/node"
+	"ferrite/node/inventory"
 	"ferrite/persistence"
 	"ferrite/persistence/datadir"
 	"ferrite/persistence/harm"

@@ -12,8 +12,8 @@ import (
 
 	"github.com/google/btree"
 
-	"ferrite/inventory"
 	"ferrite/node"
+	"ferrite/node/inventory"
 	"ferrite/persistence"
 )
 

@@ -11,7 +11,7 @@ import (
 	"sync"
 	"sync/atomic"
 
-	"ferrite/internal/jsonvalue"
+	"ferrite/internal/text/jsonvalue"
 	"ferrite/node"
 )
 

@@ -7,8 +7,8 @@ import (
 	"strconv"
 	"strings"
 
-	"ferrite/internal/shared/fact"
 	"ferrite/persistence"
+	"ferrite/persistence/fact"
 )
 
 // ClusterKey is the record that names the cluster.

@@ -11,9 +11,9 @@ import (
 	"strings"
 	"time"
 
-	"ferrite/internal/jsonvalue"
-	"ferrite/inventory"
+	"ferrite/internal/text/jsonvalue"
 	"ferrite/node"
+	"ferrite/node/inventory"
 	"ferrite/persistence"
 	"ferrite/persistence/seal"
 )

@@ -13,8 +13,8 @@ import (
 	"sync"
 	"time"
 
-	"ferrite/internal/jsontext"
-	"ferrite/internal/jsonvalue"
+	"ferrite/internal/text/jsontext"
+	"ferrite/internal/text/jsonvalue"
 	"ferrite/node"
 	"ferrite/persistence"
 	"ferrite/persistence/seal"

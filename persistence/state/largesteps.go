@@ -9,7 +9,7 @@ import (
 	"reflect"
 	"slices"
 
-	"ferrite/internal/jsonvalue"
+	"ferrite/internal/text/jsonvalue"
 	"ferrite/node"
 	"ferrite/persistence"
 )

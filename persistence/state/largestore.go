@@ -8,7 +8,7 @@ import (
 	"fmt"
 	"time"
 
-	"ferrite/internal/jsonvalue"
+	"ferrite/internal/text/jsonvalue"
 	"ferrite/node"
 	"ferrite/persistence"
 	"ferrite/persistence/datadir"

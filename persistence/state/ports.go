@@ -8,7 +8,7 @@ import (
 	"time"
 	"unique"
 
-	"ferrite/inventory"
+	"ferrite/node/inventory"
 	"ferrite/persistence"
 )
 

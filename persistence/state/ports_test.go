@@ -11,7 +11,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"ferrite/inventory"
+	"ferrite/node/inventory"
 	"ferrite/persistence"
 )
 

@@ -10,8 +10,8 @@ import (
 
 	"github.com/google/btree"
 
-	"ferrite/inventory"
 	"ferrite/node"
+	"ferrite/node/inventory"
 	"ferrite/persistence"
 	"ferrite/persistence/storage"
 )

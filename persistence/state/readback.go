@@ -11,8 +11,8 @@ import (
 	"time"
 	"unicode/utf8"
 
-	"ferrite/inventory"
 	"ferrite/node"
+	"ferrite/node/inventory"
 	"ferrite/persistence"
 )
 

@@ -6,7 +6,7 @@ package state
 import (
 	"bytes"
 
-	"ferrite/internal/jsonvalue"
+	"ferrite/internal/text/jsonvalue"
 	"ferrite/node"
 	"ferrite/persistence"
 	"ferrite/persistence/storage"

@@ -15,11 +15,11 @@ import (
 
 	"github.com/google/btree"
 
-	"ferrite/internal/broadcast"
 	"ferrite/internal/config"
 	"ferrite/node"
 	"ferrite/persistence"
 	"ferrite/persistence/datadir"
+	"ferrite/persistence/internal/broadcast"
 	"ferrite/persistence/storage"
 )
 

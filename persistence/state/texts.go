@@ -7,9 +7,9 @@ import (
 	"reflect"
 	"slices"
 
-	"ferrite/internal/redact"
-	"ferrite/inventory"
+	"ferrite/internal/text/redact"
 	"ferrite/node"
+	"ferrite/node/inventory"
 )
 
 // textsKey holds, in one of a record's objects, the text fields that have a URL with a login or a signature. The fields themselves are

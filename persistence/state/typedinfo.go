@@ -4,8 +4,8 @@
 package state
 
 import (
-	"ferrite/internal/clusterversion"
 	"ferrite/node"
+	"ferrite/persistence/clusterversion"
 )
 
 // A node's guard, installation and clean-up have two stored forms (ADR 70). The released form has them in DriverInternalInfo, where 0.4.0

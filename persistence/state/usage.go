@@ -4,8 +4,8 @@
 package state
 
 import (
-	"ferrite/inventory"
 	"ferrite/node"
+	"ferrite/node/inventory"
 	"ferrite/persistence"
 )
 

@@ -10,10 +10,10 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"ferrite/internal/clusterversion"
-	"ferrite/inventory"
 	"ferrite/node"
+	"ferrite/node/inventory"
 	"ferrite/persistence"
+	"ferrite/persistence/clusterversion"
 	"ferrite/persistence/seal"
 	"ferrite/persistence/storage"
 	"ferrite/persistence/storetest"

@@ -4,9 +4,9 @@
 package state
 
 import (
-	"ferrite/internal/clusterversion"
-	"ferrite/internal/shared/fact"
 	"ferrite/persistence"
+	"ferrite/persistence/clusterversion"
+	"ferrite/persistence/fact"
 )
 
 var (

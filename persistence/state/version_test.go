@@ -8,8 +8,8 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"ferrite/internal/clusterversion"
 	"ferrite/persistence"
+	"ferrite/persistence/clusterversion"
 )
 
 // L1: versions that know only value format 1 and log format 2 refuse the switch, although no large value exists yet.

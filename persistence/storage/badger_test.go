@@ -12,8 +12,8 @@ import (
 	"testing"
 	"time"
 
-	"ferrite/internal/slow"
-	"ferrite/internal/testwait"
+	"ferrite/internal/testkit/slow"
+	"ferrite/internal/testkit/testwait"
 )
 
 // TestCloseEndsOnALostDisk: a store on a failed disk closes with an error, so that its conductor exits. What was committed is there when

@@ -18,7 +18,7 @@ import (
 	"github.com/dgraph-io/badger/v4"
 	"github.com/stretchr/testify/require"
 
-	"ferrite/internal/slow"
+	"ferrite/internal/testkit/slow"
 )
 
 func TestBadgerIsTheVersionWhosePrivateMethodsWereChecked(t *testing.T) {

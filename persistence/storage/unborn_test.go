@@ -13,7 +13,7 @@ import (
 	"strings"
 	"testing"
 
-	"ferrite/internal/slow"
+	"ferrite/internal/testkit/slow"
 	"ferrite/persistence/harm"
 )
 

@@ -11,9 +11,9 @@ import (
 	"reflect"
 	"testing"
 
-	"ferrite/internal/testwait"
-	"ferrite/inventory"
+	"ferrite/internal/testkit/testwait"
 	"ferrite/node"
+	"ferrite/node/inventory"
 	"ferrite/persistence"
 )
 

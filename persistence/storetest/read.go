@@ -17,8 +17,8 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"ferrite/inventory"
 	"ferrite/node"
+	"ferrite/node/inventory"
 	"ferrite/persistence"
 )
 

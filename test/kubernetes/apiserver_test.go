@@ -14,9 +14,9 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"ferrite/internal/launch"
-	"ferrite/internal/launch/launchtest"
-	"ferrite/internal/testwait"
+	"ferrite/internal/host/launch"
+	"ferrite/internal/host/launch/launchtest"
+	"ferrite/internal/testkit/testwait"
 )
 
 // patience bounds each wait.

@@ -23,8 +23,8 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
-	"ferrite/internal/launch"
-	"ferrite/internal/testwait"
+	"ferrite/internal/host/launch"
+	"ferrite/internal/testkit/testwait"
 )
 
 // outside is the test's address on the pods' network: that of the load balancer, the agents and the web server.

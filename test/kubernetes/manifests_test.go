@@ -24,10 +24,10 @@ import (
 
 	"ferrite/client"
 	"ferrite/internal/diskimage"
-	"ferrite/internal/testwait"
+	"ferrite/internal/sim"
+	"ferrite/internal/sim/agents"
+	"ferrite/internal/testkit/testwait"
 	"ferrite/node"
-	"ferrite/sim"
-	"ferrite/sim/agents"
 )
 
 const (

@@ -22,8 +22,8 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"ferrite/internal/diskimage"
-	"ferrite/internal/launch"
-	"ferrite/internal/testwait"
+	"ferrite/internal/host/launch"
+	"ferrite/internal/testkit/testwait"
 )
 
 // The services, as testdata/cloud.sh starts them.

@@ -11,7 +11,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"ferrite/sim/agents"
+	"ferrite/internal/sim/agents"
 )
 
 // lifeWithoutDisk is the life of a ramdisk instance at a site whose conductors share no boot address (S25).

@@ -17,8 +17,8 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
-	"ferrite/internal/testwait"
-	"ferrite/sim/agents"
+	"ferrite/internal/sim/agents"
+	"ferrite/internal/testkit/testwait"
 )
 
 // TestCloud has one cloud for all servers, because that takes long to start.

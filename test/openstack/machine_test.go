@@ -17,9 +17,9 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
-	"ferrite/sim"
-	"ferrite/sim/agents"
-	"ferrite/sim/simtest"
+	"ferrite/internal/sim"
+	"ferrite/internal/sim/agents"
+	"ferrite/internal/sim/simtest"
 )
 
 // machine is a simulated machine and its node. It has three cards: the one that boots and a spare one on physnet1, and one on physnet2.

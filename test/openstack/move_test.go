@@ -16,7 +16,7 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
-	"ferrite/sim/agents"
+	"ferrite/internal/sim/agents"
 )
 
 // move is a cloud that runs with Ironic and changes to Ferrite.

@@ -13,8 +13,8 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
-	"ferrite/sim"
-	"ferrite/sim/agents"
+	"ferrite/internal/sim"
+	"ferrite/internal/sim/agents"
 )
 
 // In this file, a technician changes machines without announcing or accepting anything, and the tenant speaks only to Nova.

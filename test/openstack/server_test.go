@@ -12,7 +12,7 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
-	"ferrite/sim/agents"
+	"ferrite/internal/sim/agents"
 )
 
 // server is a server of the tenant demo, on a machine that no other server can get.

@@ -9,7 +9,7 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
-	"ferrite/sim/agents"
+	"ferrite/internal/sim/agents"
 )
 
 // volume is a volume in Cinder.

@@ -4,6 +4,7 @@
 package repository
 
 import (
+	"fmt"
 	"io/fs"
 	"os"
 	"path"
@@ -34,19 +35,27 @@ func TestHouse(t *testing.T) {
 	}
 }
 
-// TestMapPointsDown: the map itself allows no import upwards and none between peers.
-func TestMapPointsDown(t *testing.T) {
-	for _, w := range checkHouse(house, floors) {
-		t.Error(w)
+// TestMapNamesOnlyWhatExists: a pattern that matches no package would check nothing.
+func TestMapNamesOnlyWhatExists(t *testing.T) {
+	packages, err := ourPackages()
+	if err != nil {
+		t.Fatal(err)
 	}
-	bad := map[string]place{
-		"low": {0, []string{"high"}, "why"}, "high": {2, []string{"peer", "gone"}, "why"}, "peer": {2, nil, ""},
-		"hall": {2, []string{"hall/cellar"}, "why"}, "hall/cellar": {2, []string{"hall/attic"}, "why"}, "hall/attic": {2, []string{"hall/cellar"}, "why"},
+	patterns := slices.Concat(purity.packages, nameless.packages, verbless)
+	for _, b := range bans {
+		patterns = slices.Concat(patterns, b.from, b.to)
 	}
-	floors := [][]string{{"hall/cellar", "hall/attic", "hall"}}
-	want := []string{"hall/cellar -> hall/attic: peers do not import each other", "high -> peer: peers do not import each other", "high -> gone: has no row", "low -> high: points up", "peer: no reason"}
-	if got := checkHouse(bad, floors); !slices.Equal(got, want) {
-		t.Errorf("got  %q\nwant %q", got, want)
+	for _, f := range fences {
+		patterns = append(patterns, f.only...)
+	}
+	for pkg := range packages {
+		patterns = slices.DeleteFunc(patterns, func(pattern string) bool { return match([]string{pattern}, pkg) != "" })
+	}
+	if len(patterns) > 0 {
+		t.Errorf("archmap_test.go names %q, which match no package", patterns)
+	}
+	if _, err := fs.Stat(checkout, nameless.list); err != nil {
+		t.Error(err)
 	}
 }
 
@@ -67,48 +76,43 @@ func TestCheckSeesEveryPackage(t *testing.T) {
 func TestPlantedViolations(t *testing.T) {
 	for _, c := range []struct{ name, file, text, want string }{
 		{"nothing", "node/a.go", "package node\n\nimport \"strings\"\n\nvar _ = strings.ToUpper", ""},
-		{"upwards", "bmc/a.go", "package bmc\n\nimport _ \"ferrite/actors\"", "bmc/a.go:6:8: bmc may not import actors: "},
-		{"peers", "httpapi/a.go", "package httpapi\n\nimport _ \"ferrite/actors\"", "httpapi may not import actors: "},
-		{"drivers", "bmc/ipmi/a.go", "package ipmi\n\nimport _ \"ferrite/bmc/fake\"", "bmc/ipmi may not import bmc/fake: "},
+		{"upwards", "bmc/a.go", "package bmc\n\nimport _ \"ferrite/actors\"", "bmc/a.go:6:8: bmc may not import actors: imports point down"},
+		{"downwards", "actors/a.go", "package actors\n\nimport _ \"ferrite/bmc\"", ""},
+		{"upwards within internal", "internal/config/a.go", "package config\n\nimport _ \"ferrite/internal/sim\"", "imports point down"},
+		{"downwards within internal", "internal/sim/a.go", "package sim\n\nimport _ \"ferrite/internal/config\"", ""},
+		{"a driver by its referee", "internal/sim/a.go", "package sim\n\nimport _ \"ferrite/bmc/ipmi\"", "internal/sim may not import bmc/ipmi: "},
+		{"actors by the API", "httpapi/a.go", "package httpapi\n\nimport _ \"ferrite/actors\"", "httpapi may not import actors: "},
+		{"a driver by another", "bmc/ipmi/a.go", "package ipmi\n\nimport _ \"ferrite/bmc/fake\"", "bmc/ipmi may not import bmc/fake: "},
+		{"a driver's own part", "bmc/ipmi/a.go", "package ipmi\n\nimport _ \"ferrite/bmc/ipmi/engine\"", ""},
 		{"a driver by a user of its contract", "actors/a.go", "package actors\n\nimport _ \"ferrite/bmc/ipmi\"", "actors may not import bmc/ipmi: "},
 		{"a store by a user of its contract", "httpapi/a.go", "package httpapi\n\nimport _ \"ferrite/persistence/raftstore\"", "httpapi may not import persistence/raftstore: "},
-		{"a store by its contract", "persistence/a.go", "package persistence\n\nimport _ \"ferrite/persistence/state\"", "persistence may not import persistence/state: "},
-		{"a test double in the product", "conductor/a.go", "package conductor\n\nimport _ \"ferrite/persistence/memory\"", "conductor may not import persistence/memory: "},
-		{"simulator in the product", "conductor/a.go", "package conductor\n\nimport _ \"ferrite/sim\"", "conductor may not import sim: "},
-		{"under another name", "node/a.go", "package node\n\nimport inv \"ferrite/inventory\"\n\nvar _ inv.Port", "node may not import inventory: "},
+		{"a test double in the product", "cluster/conductor/a.go", "package conductor\n\nimport _ \"ferrite/persistence/memory\"", "conductor may not import persistence/memory: "},
+		{"a simulator in the product", "cluster/conductor/a.go", "package conductor\n\nimport _ \"ferrite/internal/sim\"", "conductor may not import internal/sim: "},
+		{"a group of commands by another", "cmd/ferrite/internal/try/demo/doc.go", "// Package demo is good.\npackage demo\n\nimport _ \"ferrite/cmd/ferrite/internal/machines/node\"", "belongs into cli"},
+		{"a command by what they share", "cmd/ferrite/internal/cli/ui/doc.go", "// Package ui is good.\npackage ui\n\nimport _ \"ferrite/cmd/ferrite/internal/machines/node\"", "knows none of them"},
+		{"the rules by their judge", "test/safety/internal/laws/doc.go", "// Package laws is good.\npackage laws\n\nimport _ \"ferrite/node\"", "the judge shares no code"},
+		{"under another name", "node/a.go", "package node\n\nimport b \"ferrite/bmc\"\n\nvar _ b.Driver", "node may not import bmc: "},
 		{"on another system", "bmc/a_windows.go", "package bmc\n\nimport _ \"ferrite/actors\"", "bmc may not import actors: "},
-		{"in the root", "doc.go", "// Package ferrite is misplaced.\npackage ferrite", ": has no row in the house"},
-		{"internal may be used", "sim/a.go", "package sim\n\nimport _ \"ferrite/internal/config\"", ""},
-		{"internal uses nothing", "internal/config/a.go", "package config\n\nimport _ \"ferrite/node\"", "internal/ imports no other top-level folder"},
-		{"nor with a row", "internal/lldp/a.go", "// Package lldp has a row.\npackage lldp\n\nimport _ \"ferrite/httpapi/internal/new\"", "internal/ imports no other top-level folder"},
-		{"nor in its tests", "internal/config/a_test.go", "package config\n\nimport _ \"ferrite/node\"", "internal/ imports no other top-level folder"},
-		{"nor through shared code", "internal/config/a_test.go", "package config\n\nimport _ \"ferrite/internal/shared/lockout\"", "internal/ imports no other top-level folder"},
-		{"its tests may use internal", "internal/config/a_test.go", "package config\n\nimport _ \"ferrite/internal/slow\"", ""},
-		{"internal uses no internal", "internal/config/a.go", "package config\n\nimport _ \"ferrite/internal/udpbatch\"", "without a row imports nothing of ours"},
-		{"a private package may be used", "httpapi/a.go", "package httpapi\n\nimport _ \"ferrite/httpapi/internal/new\"", ""},
-		{"a private package needs a row to use ours", "sim/internal/new/doc.go", "// Package new is new.\npackage new\n\nimport _ \"ferrite/actors\"", "without a row imports nothing of ours"},
-		{"a command group by another", "cmd/ferrite/internal/job/doc.go", "// Package job is a group.\npackage job\n\nimport _ \"ferrite/cmd/ferrite/internal/node\"", "cmd/ferrite/internal/job may not import cmd/ferrite/internal/node: "},
-		{"Glance by the API", "httpapi/a.go", "package httpapi\n\nimport _ \"ferrite/openstack/glance\"", "httpapi may not import openstack/glance: "},
-		{"a registry by the actors", "actors/a.go", "package actors\n\nimport _ \"ferrite/deploy/imageserver/registry\"", "actors may not import deploy/imageserver/registry: "},
+		{"in the root", "doc.go", "// Package ferrite is misplaced.\npackage ferrite", ": lies in none of the folders"},
 		{"a verb in the API", "httpapi/a.go", "package httpapi\n\nfunc f(verb string) bool { return verb == \"rebuild\" }", `compares with the verb "rebuild"`},
 		{"tests are exempt", "node/a_test.go", "package node\n\nimport _ \"ferrite/conductor\"\nimport _ \"os\"", ""},
 		{"testdata is no code", "node/testdata/a.go", "package rubbish", ""},
 
 		{"raft", "actors/a.go", "package actors\n\nimport _ \"github.com/hashicorp/raft\"", "github.com/hashicorp/raft is for persistence/archive, "},
 		{"raft where it belongs", "persistence/raftstore/a.go", "package raftstore\n\nimport _ \"github.com/hashicorp/raft\"", ""},
-		{"badger by version", "conductor/a.go", "package conductor\n\nimport _ \"github.com/dgraph-io/badger/v4\"", "github.com/dgraph-io/badger is for persistence/storage alone: "},
-		{"go-ipmi", "bmc/a.go", "package bmc\n\nimport _ \"github.com/bougou/go-ipmi/pkg/types\"", "github.com/bougou/go-ipmi is for bmc/ipmi, sim alone: "},
-		{"protoactor", "conductor/a.go", "package conductor\n\nimport _ \"github.com/asynkron/protoactor-go/actor\"", "protoactor-go is for actors, cluster alone: "},
+		{"badger by version", "cluster/conductor/a.go", "package conductor\n\nimport _ \"github.com/dgraph-io/badger/v4\"", "github.com/dgraph-io/badger is for persistence/storage alone: "},
+		{"go-ipmi", "bmc/a.go", "package bmc\n\nimport _ \"github.com/bougou/go-ipmi/pkg/types\"", "github.com/bougou/go-ipmi is for bmc/ipmi, internal/sim alone: "},
+		{"protoactor", "cluster/conductor/a.go", "package conductor\n\nimport _ \"github.com/asynkron/protoactor-go/actor\"", "protoactor-go is for actors, cluster alone: "},
 		{"NATS", "actors/a.go", "package actors\n\nimport _ \"github.com/nats-io/nats.go\"", "github.com/nats-io is for notify, notify/embedded alone: "},
 		{"a longer name is another module", "actors/a.go", "package actors\n\nimport _ \"github.com/nats-iodine/x\"", ""},
 
 		{"network in the rules", "node/a.go", "package node\n\nimport _ \"net\"", "node may not import net: "},
-		{"disk in the rules", "inventory/a.go", "package inventory\n\nimport _ \"os\"", "inventory may not import os: "},
+		{"disk in the rules", "node/inventory/a.go", "package inventory\n\nimport _ \"os\"", "inventory may not import os: "},
 		{"chance in the rules", "node/a.go", "package node\n\nimport _ \"math/rand/v2\"", "node may not import math/rand/v2: "},
 		{"library in the rules", "node/a.go", "package node\n\nimport _ \"github.com/google/uuid\"", "node may not import github.com/google/uuid: "},
 		{"clock", "node/a.go", "package node\n\nimport \"time\"\n\nvar _ = time.Now()", "node/a.go:8:9: time.Now: "},
 		{"clock as a value", "node/a.go", "package node\n\nimport \"time\"\n\nvar _ = time.Since", "time.Since: "},
-		{"clock by another name", "inventory/a.go", "package inventory\n\nimport t \"time\"\n\nfunc f() { t.Sleep(1) }", "time.Sleep: "},
+		{"clock by another name", "node/inventory/a.go", "package inventory\n\nimport t \"time\"\n\nfunc f() { t.Sleep(1) }", "time.Sleep: "},
 		{"durations are no clock", "node/a.go", "package node\n\nimport \"time\"\n\nconst d = 2 * time.Second", ""},
 		{"a clock where it is allowed", "actors/a.go", "package actors\n\nimport \"time\"\n\nvar _ = time.Now()", ""},
 		{"goroutine in the rules", "node/a.go", "package node\n\nfunc f() { go f() }", "go statement: "},
@@ -119,12 +123,13 @@ func TestPlantedViolations(t *testing.T) {
 		{"in a table", "httpapi/a.go", "package httpapi\n\nvar _ = map[string]int{\"fake\": 1}", "compares with the name \"fake\": "},
 		{"in a search", "httpapi/a.go", "package httpapi\n\nimport \"strings\"\n\nfunc f(s string) bool { return strings.HasPrefix(s, \"no-\") }", "compares with the name \"no-\": "},
 		{"where the names are", "node/hardware.go", "package node\n\nfunc f(s string) bool { return s != \"ipmitool\" }", ""},
-		{"where drivers are known", "conductor/a.go", "package conductor\n\nvar _ = map[string]int{\"fake\": 1}", ""},
+		{"where drivers are known", "cluster/conductor/a.go", "package conductor\n\nvar _ = map[string]int{\"fake\": 1}", ""},
 
-		{"no row", "helpers/doc.go", "// Package helpers is of no use.\npackage helpers", "helpers: has no row in the house"},
-		{"no package comment", "web/a.go", "package web", "web: has no package comment"},
-		{"comment on the wrong name", "web/a.go", "// Package site is the site.\npackage web", "web: has no package comment"},
-		{"package comment in a test", "web/a_test.go", "// Package web is the site.\npackage web", "web: has no package comment"},
+		{"a new folder", "helpers/doc.go", "// Package helpers is of no use.\npackage helpers", "helpers: lies in none of the folders"},
+		{"a new library", "internal/helpers/doc.go", "// Package helpers is of no use.\npackage helpers", "internal/helpers: lies in none of the folders"},
+		{"no package comment", "httpapi/web/a.go", "package web", "web: has no package comment"},
+		{"comment on the wrong name", "httpapi/web/a.go", "// Package site is the site.\npackage web", "web: has no package comment"},
+		{"package comment in a test", "httpapi/web/a_test.go", "// Package web is the site.\npackage web", "web: has no package comment"},
 		{"command comment", "cmd/ferrite/a.go", "// Command ferrite is it.\npackage main", ""},
 	} {
 		t.Run(c.name, func(t *testing.T) {
@@ -133,6 +138,15 @@ func TestPlantedViolations(t *testing.T) {
 			expect(t, tree, c.want)
 		})
 	}
+}
+
+func TestPlantedFullFolder(t *testing.T) {
+	tree := goodTree()
+	for i := range mostEntries + 1 {
+		expect(t, tree, "")
+		tree[fmt.Sprintf("actors/p%d/deep/doc.go", i)] = &fstest.MapFile{Data: []byte(header + "// Package deep is good.\npackage deep\n")}
+	}
+	expect(t, tree, "actors: holds 16 folders")
 }
 
 // TestPlantedHeaders: the header is two lines, and an empty one after them.
@@ -154,7 +168,7 @@ func TestPlantedHeaders(t *testing.T) {
 // goodTree has a package comment for a few packages and nothing wrong.
 func goodTree() fstest.MapFS {
 	tree := fstest.MapFS{}
-	for _, pkg := range []string{"node", "inventory", "bmc", "bmc/ipmi", "sim", "httpapi", "actors", "conductor", "persistence", "persistence/raftstore", "internal/config"} {
+	for _, pkg := range []string{"node", "node/inventory", "bmc", "bmc/ipmi", "internal/sim", "httpapi", "actors", "cluster/conductor", "persistence", "persistence/raftstore", "internal/config"} {
 		name := path.Base(pkg)
 		tree[pkg+"/doc.go"] = &fstest.MapFile{Data: []byte(header + "// Package " + name + " is good.\npackage " + name + "\n")}
 	}

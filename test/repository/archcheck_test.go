@@ -9,13 +9,12 @@ import (
 	"go/parser"
 	"go/token"
 	"io/fs"
-	"maps"
 	"path"
 	"slices"
 	"strconv"
 	"strings"
 
-	"ferrite/conductor/drivers"
+	"ferrite/cluster/conductor/drivers"
 	"ferrite/node"
 )
 
@@ -42,7 +41,6 @@ func check(tree fs.FS) ([]string, error) {
 	for pkg, files := range packages {
 		wrong = append(wrong, checkPackage(pkg, files)...)
 		for _, f := range files {
-			wrong = append(wrong, checkLibrary(pkg, f)...)
 			if !f.test {
 				wrong = append(wrong, checkImports(pkg, f)...)
 				wrong = append(wrong, checkPurity(pkg, f)...)
@@ -51,6 +49,7 @@ func check(tree fs.FS) ([]string, error) {
 			}
 		}
 	}
+	wrong = append(wrong, checkEntries(packages)...)
 	slices.Sort(wrong)
 	return wrong, nil
 }
@@ -92,11 +91,11 @@ func parse(tree fs.FS) (packages map[string][]source, wrong []string, err error)
 	return packages, wrong, err
 }
 
-// checkPackage requires a row in the map and a package comment.
+// checkPackage requires a place in the order and a package comment.
 func checkPackage(pkg string, files []source) []string {
 	var wrong []string
-	if _, ok := house[rowOf(pkg)]; !ok && !leaf(pkg) {
-		wrong = append(wrong, fmt.Sprintf("%s: has no row in the house (archmap_test.go): decide where it stands", pkg))
+	if slices.Contains(rank(pkg), -1) {
+		wrong = append(wrong, fmt.Sprintf("%s: lies in none of the folders of archmap_test.go: put it below its subject", pkg))
 	}
 	for _, f := range files {
 		lead := "Package " + f.ast.Name.Name + " "
@@ -110,7 +109,7 @@ func checkPackage(pkg string, files []source) []string {
 	return append(wrong, fmt.Sprintf("%s: has no package comment: wanted a doc.go that begins with \"Package ...\"", pkg))
 }
 
-// checkImports checks one file's imports against the package map and the fences.
+// checkImports checks one file's imports against the order, the bans and the fences.
 func checkImports(pkg string, f source) []string {
 	var wrong []string
 	say := func(s *ast.ImportSpec, format string, args ...any) {
@@ -119,36 +118,44 @@ func checkImports(pkg string, f source) []string {
 	for _, s := range f.ast.Imports {
 		imported, _ := strconv.Unquote(s.Path.Value)
 		for _, fence := range fences {
-			if within(imported, fence.module) && !slices.Contains(fence.only, pkg) && !slices.Contains(fence.only, rowOf(pkg)) {
+			if within(imported, fence.module) && match(fence.only, pkg) == "" {
 				say(s, "%s is for %s alone: %s", fence.module, strings.Join(fence.only, ", "), fence.why)
 			}
 		}
 		ours, ok := strings.CutPrefix(imported, module+"/")
-		switch {
-		case !ok:
-		case within(pkg, "internal") && !within(ours, "internal"): // checkLibrary reports it
-		case leaf(pkg):
-			say(s, "%s imports %s: an internal package without a row imports nothing of ours", pkg, ours)
-		case leaf(ours) || private(pkg, ours):
-		case !slices.Contains(house[rowOf(pkg)].may, rowOf(ours)):
-			say(s, "%s may not import %s: %s", pkg, ours, house[rowOf(pkg)].why)
+		if !ok {
+			continue
+		}
+		if slices.Compare(rank(ours), rank(pkg)) > 0 {
+			say(s, "%s may not import %s: imports point down", pkg, ours)
+			continue
+		}
+		for _, b := range bans {
+			from, to := match(b.from, pkg), match(b.to, ours)
+			if from != "" && to != "" && from != to {
+				say(s, "%s may not import %s: %s", pkg, ours, b.why)
+			}
 		}
 	}
 	return wrong
 }
 
-// checkLibrary keeps the top-level internal folder below all others, whatever the map allows, and in tests too.
-// Only internal/shared follows the map instead.
-func checkLibrary(pkg string, f source) []string {
-	if !within(pkg, "internal") || within(pkg, "internal/shared") {
-		return nil
+// checkEntries finds the folders that hold too many others.
+func checkEntries(packages map[string][]source) []string {
+	entries := map[string]map[string]bool{}
+	for pkg := range packages {
+		for folder := path.Clean(pkg); folder != "."; folder = path.Dir(folder) {
+			parent := path.Dir(folder)
+			if entries[parent] == nil {
+				entries[parent] = map[string]bool{}
+			}
+			entries[parent][folder] = true
+		}
 	}
 	var wrong []string
-	for _, s := range f.ast.Imports {
-		imported, _ := strconv.Unquote(s.Path.Value)
-		isLibrary := within(imported, module+"/internal") && !within(imported, module+"/internal/shared")
-		if within(imported, module) && !isLibrary {
-			wrong = append(wrong, fmt.Sprintf("%s: %s imports %s: internal/ imports no other top-level folder, so move the code to its subject", f.set.Position(s.Pos()), pkg, imported))
+	for folder, held := range entries {
+		if len(held) > mostEntries {
+			wrong = append(wrong, fmt.Sprintf("%s: holds %d folders, wanted at most %d: group them by subject", folder, len(held), mostEntries))
 		}
 	}
 	return wrong
@@ -210,7 +217,7 @@ var driverNames = func() map[string]bool {
 
 // checkNames finds comparisons, lookups and searches that use a driver's name.
 func checkNames(pkg string, f source) []string {
-	if !slices.Contains(nameless.packages, rowOf(pkg)) || f.name == nameless.list {
+	if match(nameless.packages, pkg) == "" || f.name == nameless.list {
 		return nil
 	}
 	var wrong []string
@@ -224,8 +231,7 @@ func checkNames(pkg string, f source) []string {
 
 // checkVerbs finds provision verbs in the comparisons of actors and httpapi. Those that also name an interface cannot be recognized.
 func checkVerbs(pkg string, f source) []string {
-	servesRequests := within(pkg, "actors") || within(pkg, "httpapi") || pkg == "inventory/wire"
-	if !servesRequests || pkg == "httpapi/policy" { // "service" is a role there
+	if match(verbless, pkg) == "" || slices.Contains(withVerbs, pkg) {
 		return nil
 	}
 	var wrong []string
@@ -273,55 +279,24 @@ func within(imported, module string) bool {
 	return imported == module || strings.HasPrefix(imported, module+"/")
 }
 
-// rowOf returns the name of a package's row: its own, or that of all packages in its folder.
-func rowOf(pkg string) string {
-	_, own := house[pkg]
-	if _, shared := house[path.Dir(pkg)+"/*"]; shared && !own {
-		return path.Dir(pkg) + "/*"
-	}
-	return pkg
-}
-
-// leaf reports whether a package lies below an internal folder and has no row. It imports nothing of ours, so all may use it.
-func leaf(pkg string) bool {
-	_, has := house[rowOf(pkg)]
-	return !has && slices.Contains(strings.Split(pkg, "/"), "internal")
-}
-
-// private reports whether a package lies in the internal folder of the importing package, or of a folder above that one.
-// The packages of the command line have layers among themselves, so only their rows allow an import.
-func private(pkg, imported string) bool {
-	owner, _, ok := strings.Cut(imported, "/internal/")
-	return ok && within(pkg, owner) && owner != "cmd/ferrite"
-}
-
-// below reports whether a package stands on a lower floor of the same folder.
-func below(floors [][]string, to, pkg string) bool {
-	return slices.ContainsFunc(floors, func(folder []string) bool {
-		at := slices.Index(folder, to)
-		return at >= 0 && at < slices.Index(folder, pkg)
-	})
-}
-
-// checkHouse validates the map itself: every import points down, or to the package that this one lies in.
-func checkHouse(house map[string]place, floors [][]string) []string {
-	var wrong []string
-	for _, pkg := range slices.Sorted(maps.Keys(house)) {
-		p := house[pkg]
-		if p.why == "" {
-			wrong = append(wrong, pkg+": no reason")
-		}
-		for _, to := range p.may {
-			target, ok := house[to]
-			switch {
-			case !ok:
-				wrong = append(wrong, fmt.Sprintf("%s -> %s: has no row", pkg, to))
-			case target.layer > p.layer:
-				wrong = append(wrong, fmt.Sprintf("%s -> %s: points up", pkg, to))
-			case target.layer == p.layer && !within(pkg, to) && !below(floors, to, pkg) && p.layer > 0:
-				wrong = append(wrong, fmt.Sprintf("%s -> %s: peers do not import each other", pkg, to))
-			}
+// match returns the first pattern that covers a package, or "".
+func match(patterns []string, pkg string) string {
+	for _, pattern := range patterns {
+		folder, withSubfolders := strings.CutSuffix(pattern, "/...")
+		if pkg == pattern || withSubfolders && within(pkg, folder) {
+			return pattern
 		}
 	}
-	return wrong
+	return ""
+}
+
+// rank returns a package's position in the order: that of its folder, and below internal also that of its library. -1 means none.
+func rank(pkg string) []int {
+	top, rest, _ := strings.Cut(pkg, "/")
+	position := []int{slices.Index(folders, top)}
+	if top == "internal" {
+		library, _, _ := strings.Cut(rest, "/")
+		position = append(position, slices.Index(libraries, library))
+	}
+	return position
 }

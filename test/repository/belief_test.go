@@ -22,7 +22,7 @@ func TestOnlyPackageBeliefWritesItsFields(t *testing.T) { // P2
 		}
 	}
 
-	for _, pattern := range []string{"node/*.go", "node/*/*.go", "actors/*.go", "inventory/*.go", "persistence/*/*.go"} {
+	for _, pattern := range []string{"node/*.go", "node/*/*.go", "actors/*.go", "node/inventory/*.go", "persistence/*/*.go"} {
 		names, _ := fs.Glob(checkout, pattern)
 		if len(names) == 0 {
 			t.Errorf("no file matches %s", pattern)

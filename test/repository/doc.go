@@ -13,7 +13,7 @@
 //
 // # Failure
 //
-// A failed test names the file, the rule and its reason; archmap_test.go holds the map, and a new row in it is a decision.
+// A failed test names the file, the rule and its reason; archmap_test.go holds the order of the folders and the bans.
 //
 //racelist:sequential
 package repository

@@ -6,7 +6,6 @@ package repository
 import (
 	"cmp"
 	"io/fs"
-	"maps"
 	"net/url"
 	"path"
 	"regexp"
@@ -94,23 +93,23 @@ func TestLinksToSections(t *testing.T) {
 	}
 }
 
-// TestEveryPackageIsInTheDocuments: each package is in the table of PACKAGES.md. Internal packages are listed by their folder, because
-// only their neighbours need to know them.
-func TestEveryPackageIsInTheDocuments(t *testing.T) {
-	packages, err := ourPackages()
-	if err != nil {
-		t.Fatal(err)
-	}
+// TestPackagesPageShowsTheOrder: the tree in PACKAGES.md has the top-level folders, highest first, and names each library.
+func TestPackagesPageShowsTheOrder(t *testing.T) {
 	page, err := fs.ReadFile(checkout, packagesPage)
 	if err != nil {
 		t.Fatal(err)
 	}
-	for _, pkg := range slices.Sorted(maps.Keys(packages)) {
-		if owner, _, ok := strings.Cut(pkg, "internal/"); ok {
-			pkg = owner + "internal"
-		}
-		if !strings.Contains(string(page), "](../../"+pkg+")") {
-			t.Errorf("%s does not link to package %s", packagesPage, pkg)
+	var shown []string
+	for _, m := range regexp.MustCompile(`(?m)^([a-z]+)/`).FindAllStringSubmatch(string(page), -1) {
+		shown = append(shown, m[1])
+	}
+	slices.Reverse(shown)
+	if !slices.Equal(shown, folders) {
+		t.Errorf("%s shows, from the bottom, %q; wanted %q", packagesPage, shown, folders)
+	}
+	for _, library := range libraries {
+		if !strings.Contains(string(page), "\n  "+library+"/") {
+			t.Errorf("%s does not show internal/%s", packagesPage, library)
 		}
 	}
 }

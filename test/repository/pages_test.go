@@ -32,14 +32,14 @@ func TestPlantedPageNames(t *testing.T) {
 		"a.go":                  file(`"see docs/guides/BACKUP.md, BACKUP.md, CHANGELOG.md, docs/BACKUP.md or FIRST-GONE.md" + name + ".md"`),
 		"a_test.go":             file("docs/PLANTED.md"),
 		"packaging/a.service":   file("file:///usr/share/doc/ferrite/guides/BACKUP.md file:///usr/share/doc/ferrite/BACKUP.md"),
-		"web/src/a.ts":          file("docs/reference/gone.md#here"),
+		"httpapi/web/src/a.ts":  file("docs/reference/gone.md#here"),
 	})
 	require.NoError(t, err)
 	assert.Equal(t, []string{
 		"a.go: names docs/BACKUP.md, which is not there",
 		"a.go: names FIRST-GONE.md, which is not there",
+		"httpapi/web/src/a.ts: names docs/reference/gone.md, which is not there",
 		"packaging/a.service: names doc/ferrite/BACKUP.md, which is not there",
-		"web/src/a.ts: names docs/reference/gone.md, which is not there",
 	}, got)
 }
 
@@ -70,7 +70,7 @@ func isShipped(name string) bool {
 	if path.Ext(name) == ".go" {
 		return !strings.HasSuffix(name, "_test.go")
 	}
-	return strings.HasPrefix(name, "packaging/") || strings.HasPrefix(name, "web/src/")
+	return strings.HasPrefix(name, "packaging/") || strings.HasPrefix(name, "httpapi/web/src/")
 }
 
 func anyExists(tree fs.FS, patterns []string) bool {

@@ -13,7 +13,7 @@ import (
 // ownPolling matches the failing end of a hand-written polling loop, and testify's polling functions.
 var ownPolling = regexp.MustCompile(`time\.Now\(\)\.After\(\w+\) \{\s+[\w.]+\.(Fatal|Error)|\.Eventually\w*\(`)
 
-// TestOnePollingHelper refuses tests that poll without internal/testwait.
+// TestOnePollingHelper refuses tests that poll without internal/testkit/testwait.
 func TestOnePollingHelper(t *testing.T) {
 	for _, planted := range []string{"if time.Now().After(end) {\n\tw.t.Fatalf(", "require.Eventually(t, ok"} {
 		if !ownPolling.MatchString(planted) {
@@ -33,7 +33,7 @@ func TestOnePollingHelper(t *testing.T) {
 		text := string(data)
 		if strings.Contains(text, `"testing"`) && (strings.Contains(text, ".After(") || strings.Contains(text, ".Eventually")) {
 			for _, at := range ownPolling.FindAllStringIndex(text, -1) {
-				t.Errorf("%s:%d: polls by itself: use internal/testwait", name, 1+strings.Count(text[:at[0]], "\n"))
+				t.Errorf("%s:%d: polls by itself: use internal/testkit/testwait", name, 1+strings.Count(text[:at[0]], "\n"))
 			}
 		}
 		return err

@@ -16,7 +16,7 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
-	"ferrite/sim"
+	"ferrite/internal/sim"
 	"ferrite/test/safety/internal/laws"
 	"ferrite/test/safety/internal/timeline"
 )

@@ -21,7 +21,7 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
-	"ferrite/internal/ctxtime"
+	"ferrite/internal/sched/ctxtime"
 	"ferrite/test/internal/rig"
 	"ferrite/test/safety/internal/site"
 	"ferrite/test/safety/internal/timeline"

@@ -14,9 +14,9 @@ import (
 	"sync"
 	"time"
 
-	"ferrite/inventory"
 	"ferrite/node"
 	"ferrite/node/gate"
+	"ferrite/node/inventory"
 	"ferrite/node/protection"
 	"ferrite/persistence"
 )

@@ -7,8 +7,8 @@ import (
 	"cmp"
 
 	"ferrite/bmc"
-	"ferrite/inventory"
 	"ferrite/node"
+	"ferrite/node/inventory"
 )
 
 // Checks implements node.FlowChecks.

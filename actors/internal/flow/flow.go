@@ -12,8 +12,8 @@ import (
 	"sync/atomic"
 	"time"
 
-	"ferrite/internal/fair"
-	"ferrite/internal/gcburst"
+	"ferrite/internal/host/gcburst"
+	"ferrite/internal/sched/fair"
 	"ferrite/node"
 	"ferrite/persistence"
 )

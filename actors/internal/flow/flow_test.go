@@ -9,8 +9,8 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"ferrite/internal/bubble"
-	"ferrite/internal/fair"
+	"ferrite/internal/sched/fair"
+	"ferrite/internal/testkit/bubble"
 	"ferrite/node"
 )
 

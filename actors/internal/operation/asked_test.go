@@ -16,8 +16,8 @@ import (
 
 	"ferrite/actors/internal/permit"
 	"ferrite/bmc"
-	"ferrite/internal/bubble"
 	"ferrite/internal/config"
+	"ferrite/internal/testkit/bubble"
 	"ferrite/node"
 	"ferrite/node/rules"
 )

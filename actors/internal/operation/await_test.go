@@ -17,7 +17,7 @@ import (
 	"ferrite/actors/internal/latency"
 	"ferrite/actors/internal/permit"
 	"ferrite/bmc"
-	"ferrite/internal/bubble"
+	"ferrite/internal/testkit/bubble"
 	"ferrite/node"
 )
 

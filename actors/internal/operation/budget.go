@@ -10,7 +10,7 @@ import (
 	"time"
 
 	"ferrite/bmc"
-	"ferrite/internal/queuetime"
+	"ferrite/internal/sched/queuetime"
 	"ferrite/node"
 )
 

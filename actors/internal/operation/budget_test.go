@@ -16,7 +16,7 @@ import (
 
 	"ferrite/actors/internal/permit"
 	"ferrite/bmc"
-	"ferrite/internal/bubble"
+	"ferrite/internal/testkit/bubble"
 	"ferrite/node"
 	"ferrite/node/gate"
 	"ferrite/persistence"

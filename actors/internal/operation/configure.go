@@ -12,8 +12,8 @@ import (
 
 	"ferrite/actors/internal/latency"
 	"ferrite/bmc"
-	"ferrite/inventory/health"
 	"ferrite/node"
+	"ferrite/node/inventory/health"
 )
 
 // configure changes virtual media, an indicator, the boot mode or secure boot under a permit.

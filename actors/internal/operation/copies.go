@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"ferrite/bmc"
-	"ferrite/internal/ctxtime"
+	"ferrite/internal/sched/ctxtime"
 	"ferrite/node"
 )
 

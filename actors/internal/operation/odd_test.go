@@ -12,7 +12,7 @@ import (
 
 	"ferrite/actors/internal/permit"
 	"ferrite/bmc"
-	"ferrite/internal/bubble"
+	"ferrite/internal/testkit/bubble"
 	"ferrite/node"
 )
 

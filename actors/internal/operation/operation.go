@@ -15,7 +15,7 @@ import (
 	"ferrite/actors/internal/latency"
 	"ferrite/actors/internal/permit"
 	"ferrite/bmc"
-	"ferrite/internal/queuetime"
+	"ferrite/internal/sched/queuetime"
 	"ferrite/node"
 	"ferrite/node/gate"
 )

@@ -10,8 +10,8 @@ import (
 
 	"ferrite/actors/internal/failpoint"
 	"ferrite/bmc"
-	"ferrite/inventory/health"
 	"ferrite/node"
+	"ferrite/node/inventory/health"
 )
 
 // Limits of one login, with the driver's own repeats. That of another protocol is shorter, because the BMC may have it switched off.

@@ -13,8 +13,8 @@ import (
 
 	"ferrite/actors/internal/permit"
 	"ferrite/bmc"
-	"ferrite/internal/bubble"
-	"ferrite/internal/queuetime"
+	"ferrite/internal/sched/queuetime"
+	"ferrite/internal/testkit/bubble"
 	"ferrite/node"
 	"ferrite/node/gate"
 )

@@ -11,8 +11,8 @@ import (
 	"time"
 
 	"ferrite/bmc"
-	"ferrite/inventory"
 	"ferrite/node"
+	"ferrite/node/inventory"
 	"ferrite/persistence"
 )
 

@@ -10,7 +10,7 @@ import (
 	"golang.org/x/time/rate"
 
 	"ferrite/bmc"
-	"ferrite/inventory/health"
+	"ferrite/node/inventory/health"
 )
 
 // maybeLoginBit marks a failure that may have been a refused login.

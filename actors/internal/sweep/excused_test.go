@@ -11,8 +11,8 @@ import (
 	"github.com/stretchr/testify/assert"
 
 	"ferrite/bmc"
-	"ferrite/inventory/health"
 	"ferrite/node"
+	"ferrite/node/inventory/health"
 )
 
 func TestAnExcusedSilenceUsesUpNoRetry(t *testing.T) { // S21

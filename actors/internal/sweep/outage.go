@@ -8,10 +8,10 @@ import (
 	"maps"
 	"time"
 
-	"ferrite/internal/shared/fact"
 	"ferrite/node"
 	"ferrite/notify"
 	"ferrite/persistence"
+	"ferrite/persistence/fact"
 )
 
 // outage is the failure of one subnet as all conductors know it: a record in the log, from the first of them that sees it

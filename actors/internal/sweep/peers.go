@@ -8,8 +8,8 @@ import (
 	"sync"
 	"time"
 
-	"ferrite/internal/shared/fact"
 	"ferrite/node"
+	"ferrite/persistence/fact"
 )
 
 // A subnet's nodes may be spread over several conductors, and each sees the failures of its own share alone. Of the others it knows

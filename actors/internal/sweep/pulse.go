@@ -6,8 +6,8 @@ package sweep
 import (
 	"cmp"
 
-	"ferrite/inventory/health"
 	"ferrite/node"
+	"ferrite/node/inventory/health"
 )
 
 // SignsPolled implements bmc.SignsSink. It writes nothing for a settled node (P1).

@@ -11,8 +11,8 @@ import (
 
 	"ferrite/actors/internal/latency"
 	"ferrite/bmc"
-	"ferrite/inventory/health"
 	"ferrite/node"
+	"ferrite/node/inventory/health"
 )
 
 // reading is the poll in flight. The goroutine that set busy owns the other fields, and passes them on to the driver's with Poll.

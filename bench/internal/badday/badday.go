@@ -11,8 +11,8 @@ import (
 
 	"golang.org/x/sync/errgroup"
 
-	"ferrite/internal/ctxtime"
-	"ferrite/internal/launch"
+	"ferrite/internal/host/launch"
+	"ferrite/internal/sched/ctxtime"
 )
 
 // Config describes a run.

@@ -17,7 +17,7 @@ import (
 	"sync/atomic"
 	"time"
 
-	"ferrite/internal/ctxtime"
+	"ferrite/internal/sched/ctxtime"
 )
 
 // caller is a client with an address of its own.

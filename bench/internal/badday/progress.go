@@ -8,7 +8,7 @@ import (
 	"slices"
 	"time"
 
-	"ferrite/internal/ctxtime"
+	"ferrite/internal/sched/ctxtime"
 )
 
 // mark is one look at the progress of the script.

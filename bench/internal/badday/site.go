@@ -18,10 +18,10 @@ import (
 
 	"ferrite/bench/internal/slowdisk"
 	"ferrite/client"
-	"ferrite/conductor/clusterkey"
-	"ferrite/internal/doctor"
-	"ferrite/internal/launch"
-	"ferrite/sim"
+	"ferrite/cluster/clusterkey"
+	"ferrite/internal/host/doctor"
+	"ferrite/internal/host/launch"
+	"ferrite/internal/sim"
 )
 
 // site is the conductors, their disk and their machines.

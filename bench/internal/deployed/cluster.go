@@ -15,8 +15,8 @@ import (
 	"time"
 
 	"ferrite/client"
-	"ferrite/internal/doctor"
-	"ferrite/internal/launch"
+	"ferrite/internal/host/doctor"
+	"ferrite/internal/host/launch"
 )
 
 // Config describes a cluster.

@@ -13,7 +13,7 @@ import (
 
 	"golang.org/x/crypto/bcrypt"
 
-	"ferrite/conductor/certs"
+	"ferrite/cluster/certs"
 )
 
 const user = "admin"

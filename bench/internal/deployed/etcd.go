@@ -18,7 +18,7 @@ import (
 	"google.golang.org/protobuf/encoding/protowire"
 	"google.golang.org/protobuf/types/known/emptypb"
 
-	"ferrite/internal/launch"
+	"ferrite/internal/host/launch"
 )
 
 // Etcd is a running cluster of etcd, without TLS and authentication.

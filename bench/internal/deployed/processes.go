@@ -9,8 +9,8 @@ import (
 
 	"golang.org/x/sys/unix"
 
-	"ferrite/internal/ctxtime"
-	"ferrite/internal/launch"
+	"ferrite/internal/host/launch"
+	"ferrite/internal/sched/ctxtime"
 )
 
 // processes are the members of a cluster, whose CPU time is measured together.

@@ -14,10 +14,10 @@ import (
 
 	"ferrite/bench/internal/machines"
 	"ferrite/client"
-	"ferrite/conductor"
-	"ferrite/internal/ctxtime"
-	"ferrite/inventory"
+	"ferrite/cluster/conductor"
+	"ferrite/internal/sched/ctxtime"
 	"ferrite/node"
+	"ferrite/node/inventory"
 	"ferrite/persistence"
 )
 

@@ -9,8 +9,8 @@ import (
 	"time"
 
 	"ferrite/client"
-	"ferrite/internal/ctxtime"
-	"ferrite/internal/doctor"
+	"ferrite/internal/host/doctor"
+	"ferrite/internal/sched/ctxtime"
 )
 
 // Cost is all that the conductor has used, also for its work in the background.

@@ -8,8 +8,8 @@ import (
 	"fmt"
 	"time"
 
-	"ferrite/internal/ctxtime"
-	"ferrite/sim"
+	"ferrite/internal/sched/ctxtime"
+	"ferrite/internal/sim"
 )
 
 // Config describes a run.

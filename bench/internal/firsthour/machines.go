@@ -14,10 +14,10 @@ import (
 	"time"
 
 	"ferrite/internal/diskimage"
-	"ferrite/internal/launch"
-	"ferrite/sim"
-	"ferrite/sim/agents"
-	"ferrite/sim/redfish"
+	"ferrite/internal/host/launch"
+	"ferrite/internal/sim"
+	"ferrite/internal/sim/agents"
+	"ferrite/internal/sim/redfish"
 )
 
 // startMachines simulates the fleet until ctx ends, and writes the file that enrolls it. A simulator's failure shows as silent BMCs.

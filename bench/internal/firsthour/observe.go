@@ -11,7 +11,7 @@ import (
 	"time"
 
 	"ferrite/client"
-	"ferrite/internal/ctxtime"
+	"ferrite/internal/sched/ctxtime"
 )
 
 // spareNode takes the single requests. A node of the fleet would be locked by its own operation.

@@ -13,7 +13,7 @@ import (
 	"time"
 
 	"ferrite/client"
-	"ferrite/internal/ctxtime"
+	"ferrite/internal/sched/ctxtime"
 	"ferrite/node"
 )
 

@@ -14,8 +14,8 @@ import (
 
 	"github.com/prometheus/procfs"
 
-	"ferrite/internal/launch"
-	"ferrite/sim"
+	"ferrite/internal/host/launch"
+	"ferrite/internal/sim"
 )
 
 const (

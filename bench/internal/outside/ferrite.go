@@ -17,8 +17,8 @@ import (
 	"time"
 
 	"ferrite/client"
-	"ferrite/conductor/clusterkey"
-	"ferrite/internal/launch"
+	"ferrite/cluster/clusterkey"
+	"ferrite/internal/host/launch"
 )
 
 // FerriteRateInterval asks for more readings than a conductor can make.

@@ -16,7 +16,7 @@ import (
 	"golang.org/x/sync/errgroup"
 
 	"ferrite/client"
-	"ferrite/internal/ctxtime"
+	"ferrite/internal/sched/ctxtime"
 	"ferrite/node"
 )
 

@@ -18,7 +18,7 @@ import (
 	"time"
 
 	"ferrite/client"
-	"ferrite/internal/launch"
+	"ferrite/internal/host/launch"
 )
 
 // Where Debian's packages put these programs.

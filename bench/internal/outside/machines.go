@@ -14,8 +14,8 @@ import (
 	"github.com/google/uuid"
 
 	"ferrite/client"
-	"ferrite/sim"
-	"ferrite/sim/redfish"
+	"ferrite/internal/sim"
+	"ferrite/internal/sim/redfish"
 )
 
 // Protocol is how the BMCs are reached. Its value is the name of the driver.

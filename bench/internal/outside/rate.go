@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"ferrite/client"
-	"ferrite/internal/ctxtime"
+	"ferrite/internal/sched/ctxtime"
 	"ferrite/node"
 )
 

@@ -8,7 +8,7 @@ import (
 	"slices"
 	"time"
 
-	"ferrite/internal/ctxtime"
+	"ferrite/internal/sched/ctxtime"
 )
 
 // queryLog has, for each BMC, the times at which it was asked for its power state. They count from the log's start.

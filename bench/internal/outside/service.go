@@ -20,7 +20,7 @@ import (
 	"github.com/prometheus/procfs"
 
 	"ferrite/client"
-	"ferrite/internal/launch"
+	"ferrite/internal/host/launch"
 )
 
 const (

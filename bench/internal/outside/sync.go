@@ -11,7 +11,7 @@ import (
 
 	"golang.org/x/sync/errgroup"
 
-	"ferrite/internal/ctxtime"
+	"ferrite/internal/sched/ctxtime"
 	"ferrite/node"
 )
 

@@ -13,9 +13,9 @@ import (
 	"golang.org/x/sync/errgroup"
 
 	"ferrite/client"
-	"ferrite/internal/ctxtime"
+	"ferrite/internal/sched/ctxtime"
+	"ferrite/internal/sim"
 	"ferrite/node"
-	"ferrite/sim"
 )
 
 // TakeoverFigures count from the death of a conductor.

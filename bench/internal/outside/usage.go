@@ -13,7 +13,7 @@ import (
 
 	"github.com/prometheus/procfs"
 
-	"ferrite/internal/ctxtime"
+	"ferrite/internal/sched/ctxtime"
 )
 
 // usage is what some processes take, with all their descendants.

@@ -6,7 +6,7 @@ package controller
 import (
 	"context"
 
-	"ferrite/internal/queuetime"
+	"ferrite/internal/sched/queuetime"
 )
 
 // pause is one wait of a caller.

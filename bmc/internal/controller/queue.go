@@ -10,7 +10,7 @@ import (
 	"sync"
 	"time"
 
-	"ferrite/internal/shared/turns"
+	"ferrite/bmc/internal/turns"
 )
 
 // PerSystem is the most requests in flight for one system, and so for a lone BMC.

@@ -12,7 +12,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"ferrite/internal/queuetime"
+	"ferrite/internal/sched/queuetime"
 )
 
 // read has each of some systems read once, which takes two seconds.

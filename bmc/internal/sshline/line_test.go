@@ -24,7 +24,7 @@ import (
 	"pgregory.net/rapid"
 
 	"ferrite/bmc"
-	"ferrite/internal/memnet"
+	"ferrite/internal/testkit/memnet"
 )
 
 func TestNoEscapePassesHoweverItIsSplit(t *testing.T) {

@@ -10,7 +10,7 @@ import (
 
 	"ferrite/bmc"
 	"ferrite/bmc/ipmi/rmcp"
-	"ferrite/internal/ctxtime"
+	"ferrite/internal/sched/ctxtime"
 )
 
 // Handling of "busy" responses. A BMC may stay busy forever for one sensor or record, so a query gives up the BMC's turn while

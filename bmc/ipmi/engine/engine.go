@@ -18,10 +18,10 @@ import (
 	"time"
 
 	"ferrite/bmc"
+	"ferrite/bmc/internal/hostnames"
+	"ferrite/bmc/internal/turns"
 	"ferrite/bmc/ipmi/rmcp"
-	"ferrite/internal/shared/hostnames"
-	"ferrite/internal/shared/turns"
-	"ferrite/inventory/health"
+	"ferrite/node/inventory/health"
 )
 
 // Protocol is the prefix of error texts.

@@ -14,8 +14,8 @@ import (
 
 	"ferrite/bmc"
 	"ferrite/bmc/ipmi/rmcp"
-	"ferrite/internal/testwait"
-	"ferrite/sim"
+	"ferrite/internal/sim"
+	"ferrite/internal/testkit/testwait"
 )
 
 func TestOnlyAnswersThatNobodyWaitsForGather(t *testing.T) {

@@ -16,9 +16,9 @@ import (
 
 	"ferrite/bmc"
 	"ferrite/bmc/ipmi/rmcp"
+	"ferrite/internal/sim"
+	"ferrite/internal/sim/simtest"
 	"ferrite/node"
-	"ferrite/sim"
-	"ferrite/sim/simtest"
 )
 
 // quick is a configuration whose waits fit a test.

@@ -12,7 +12,7 @@ import (
 	"testing"
 
 	"ferrite/bmc/ipmi/rmcp"
-	"ferrite/internal/slow"
+	"ferrite/internal/testkit/slow"
 )
 
 // badHandshakes are ways to get a handshake wrong. The commands afterwards, if any, are answered by the lie.

@@ -14,10 +14,10 @@ import (
 	"testing"
 
 	"ferrite/bmc"
+	"ferrite/bmc/internal/hostnames"
 	"ferrite/bmc/ipmi/rmcp"
-	"ferrite/internal/shared/hostnames"
-	"ferrite/internal/testwait"
-	"ferrite/sim"
+	"ferrite/internal/sim"
+	"ferrite/internal/testkit/testwait"
 )
 
 func TestNoGoroutinePerBMC(t *testing.T) {

@@ -10,7 +10,7 @@ import (
 
 	"ferrite/bmc"
 	"ferrite/bmc/ipmi/rmcp"
-	"ferrite/internal/shared/lockout"
+	"ferrite/bmc/lockout"
 	"ferrite/node"
 )
 

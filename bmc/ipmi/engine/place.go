@@ -12,8 +12,8 @@ import (
 	"time"
 	"unique"
 
+	"ferrite/bmc/internal/hostnames"
 	"ferrite/bmc/ipmi/rmcp"
-	"ferrite/internal/shared/hostnames"
 	"ferrite/node"
 )
 

@@ -5,7 +5,7 @@ package engine
 
 import (
 	"ferrite/bmc"
-	"ferrite/inventory/health"
+	"ferrite/node/inventory/health"
 )
 
 // statusSigns are the bits of Get Chassis Status that show a present fault (IPMI v2.0, table 28-3). Its second byte is history.

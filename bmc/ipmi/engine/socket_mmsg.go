@@ -17,7 +17,7 @@ import (
 	"golang.org/x/sys/unix"
 
 	"ferrite/bmc/ipmi/rmcp"
-	"ferrite/internal/udpbatch"
+	"ferrite/internal/netutil/udpbatch"
 )
 
 // mmsghdr is struct mmsghdr of recvmmsg(2) on 64-bit Linux.

@@ -9,7 +9,7 @@ import (
 	"net/netip"
 	"time"
 
-	"ferrite/internal/ctxtime"
+	"ferrite/internal/sched/ctxtime"
 )
 
 // AwaitTurn waits until the BMC is free for the caller's change, in the order of package turns. Such a caller uses up neither its permit

@@ -16,7 +16,7 @@ import (
 
 	"ferrite/bmc"
 	"ferrite/bmc/ipmi/rmcp"
-	"ferrite/internal/slow"
+	"ferrite/internal/testkit/slow"
 )
 
 var modelRuns = flag.Int("model.runs", 20, "runs of the loss model for each path, loss rate and kind of BMC")

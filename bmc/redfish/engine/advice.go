@@ -14,8 +14,8 @@ import (
 
 	"ferrite/bmc/redfish/http1"
 	"ferrite/bmc/redfish/resource"
-	"ferrite/internal/trust"
-	"ferrite/inventory/health"
+	"ferrite/internal/netutil/trust"
+	"ferrite/node/inventory/health"
 )
 
 // causeOf says at which stage a request has failed.

@@ -12,8 +12,8 @@ import (
 
 	"ferrite/bmc"
 	"ferrite/bmc/internal/controller"
+	"ferrite/bmc/lockout"
 	"ferrite/bmc/redfish/resource"
-	"ferrite/internal/shared/lockout"
 )
 
 // A rejected request is not a refused login. Only the latter counts towards a lock-out (lockout.go). A session that is replaced may

@@ -13,7 +13,7 @@ import (
 
 	"ferrite/bmc"
 	"ferrite/bmc/redfish/http1"
-	"ferrite/inventory/health"
+	"ferrite/node/inventory/health"
 )
 
 func TestAFailedConnectionHasACause(t *testing.T) {

@@ -3,7 +3,7 @@
 
 package engine
 
-import "ferrite/internal/ciphers"
+import "ferrite/internal/netutil/ciphers"
 
 // CipherSuites returns the suites up to TLS 1.2 that an OpenSSL cipher list selects.
 func CipherSuites(list string) []uint16 { return ciphers.Suites(list) }

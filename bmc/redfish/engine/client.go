@@ -18,7 +18,7 @@ import (
 	"ferrite/bmc"
 	"ferrite/bmc/internal/controller"
 	"ferrite/bmc/redfish/resource"
-	"ferrite/inventory/health"
+	"ferrite/node/inventory/health"
 )
 
 // Client talks to one BMC under one login.

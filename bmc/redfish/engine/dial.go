@@ -9,9 +9,9 @@ import (
 	"net/netip"
 	"time"
 
-	"ferrite/internal/openfiles"
-	"ferrite/internal/rawtcp"
-	"ferrite/internal/shared/hostnames"
+	"ferrite/bmc/internal/hostnames"
+	"ferrite/internal/host/openfiles"
+	"ferrite/internal/netutil/rawtcp"
 )
 
 const (

@@ -19,8 +19,8 @@ import (
 	"golang.org/x/net/http/httpproxy"
 
 	"ferrite/bmc/internal/controller"
-	"ferrite/internal/openfiles"
-	"ferrite/internal/shared/hostnames"
+	"ferrite/bmc/internal/hostnames"
+	"ferrite/internal/host/openfiles"
 )
 
 const (

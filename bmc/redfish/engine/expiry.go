@@ -8,7 +8,7 @@ import (
 	"slices"
 	"time"
 
-	"ferrite/inventory/health"
+	"ferrite/node/inventory/health"
 )
 
 // renewalTime is how long before its end a certificate is announced. A short-lived one gets a quarter of its life,

@@ -11,8 +11,8 @@ import (
 
 	"ferrite/bmc"
 	"ferrite/bmc/redfish/resource"
-	"ferrite/internal/placeholder"
 	"ferrite/node"
+	"ferrite/node/placeholder"
 )
 
 // An address can pass to another BMC at any time, and the same login may work there. Only a connection stays with one BMC, so a command

@@ -10,7 +10,7 @@ import (
 	"time"
 
 	"ferrite/bmc"
-	"ferrite/internal/shared/lockout"
+	"ferrite/bmc/lockout"
 	"ferrite/node"
 )
 

@@ -10,7 +10,7 @@ import (
 
 	weighted "golang.org/x/sync/semaphore"
 
-	"ferrite/internal/queuetime"
+	"ferrite/internal/sched/queuetime"
 )
 
 // Bounds in bytes of answers. With its buffers and its decoded form, an answer takes about six times its size.

@@ -16,8 +16,8 @@ import (
 
 	"ferrite/bmc"
 	"ferrite/bmc/redfish/resource"
-	"ferrite/inventory/health"
 	"ferrite/node"
+	"ferrite/node/inventory/health"
 )
 
 // Bounds of a reading's search for the only system, which may take many pages. The rest of a reading is a few requests.

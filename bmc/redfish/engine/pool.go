@@ -13,7 +13,7 @@ import (
 	"slices"
 	"time"
 
-	"ferrite/internal/rawtcp"
+	"ferrite/internal/netutil/rawtcp"
 )
 
 // probeTime is how long a read waits to see that nothing comes.

@@ -15,8 +15,8 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"ferrite/bmc/internal/controller"
-	"ferrite/internal/rawtcp"
-	"ferrite/internal/testwait"
+	"ferrite/internal/netutil/rawtcp"
+	"ferrite/internal/testkit/testwait"
 )
 
 // gatedBMC answers requests for its system only after open is called.

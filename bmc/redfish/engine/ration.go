@@ -12,7 +12,7 @@ import (
 
 	"golang.org/x/time/rate"
 
-	"ferrite/internal/openfiles"
+	"ferrite/internal/host/openfiles"
 )
 
 const (

@@ -16,8 +16,8 @@ import (
 	"golang.org/x/time/rate"
 
 	"ferrite/bmc/internal/controller"
-	"ferrite/internal/openfiles"
-	"ferrite/internal/testwait"
+	"ferrite/internal/host/openfiles"
+	"ferrite/internal/testkit/testwait"
 )
 
 // waited returns how long a new connection waits for the rates.

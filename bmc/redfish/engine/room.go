@@ -6,7 +6,7 @@ package engine
 import (
 	"sync"
 
-	"ferrite/internal/openfiles"
+	"ferrite/internal/host/openfiles"
 )
 
 // An estimate of the heap that a kept connection takes. crypto/tls keeps the parsed certificates, and never shrinks its buffers.

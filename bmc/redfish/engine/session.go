@@ -15,9 +15,9 @@ import (
 	"time"
 
 	"ferrite/bmc"
+	"ferrite/bmc/lockout"
 	"ferrite/bmc/redfish/http1"
 	"ferrite/bmc/redfish/resource"
-	"ferrite/internal/shared/lockout"
 )
 
 const (

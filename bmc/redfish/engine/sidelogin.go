@@ -10,8 +10,8 @@ import (
 	"net"
 	"time"
 
-	"ferrite/internal/openfiles"
-	"ferrite/internal/shared/lockout"
+	"ferrite/bmc/lockout"
+	"ferrite/internal/host/openfiles"
 	"ferrite/node"
 )
 

@@ -19,7 +19,7 @@ import (
 	"syscall"
 	"time"
 
-	"ferrite/internal/trust"
+	"ferrite/internal/netutil/trust"
 )
 
 // ticket is a session cache for one server. Its parsed certificates are shared with a kept connection, and save a new one their parsing.

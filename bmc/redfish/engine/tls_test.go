@@ -14,7 +14,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"ferrite/inventory/health"
+	"ferrite/node/inventory/health"
 )
 
 func TestAListedCertificateNeedsNoName(t *testing.T) {

@@ -16,7 +16,7 @@ import (
 	"time"
 
 	"ferrite/bmc"
-	"ferrite/internal/ctxtime"
+	"ferrite/internal/sched/ctxtime"
 )
 
 const (

@@ -13,8 +13,8 @@ import (
 	"sync"
 	"time"
 
-	"ferrite/internal/redact"
-	"ferrite/internal/rfb"
+	"ferrite/bmc/internal/rfb"
+	"ferrite/internal/text/redact"
 )
 
 // App is what a container shows.

@@ -19,8 +19,8 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"ferrite/internal/rfb"
-	"ferrite/internal/testwait"
+	"ferrite/bmc/internal/rfb"
+	"ferrite/internal/testkit/testwait"
 )
 
 // keyboard is a display that reports its keys.

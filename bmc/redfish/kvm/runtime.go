@@ -15,8 +15,8 @@ import (
 	"strings"
 	"time"
 
-	"ferrite/internal/ctxtime"
-	"ferrite/internal/rfb"
+	"ferrite/bmc/internal/rfb"
+	"ferrite/internal/sched/ctxtime"
 )
 
 // Config holds the settings of console containers.

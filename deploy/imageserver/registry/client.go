@@ -24,9 +24,9 @@ import (
 	"oras.land/oras-go/v2/registry/remote/errcode"
 
 	"ferrite/deploy/imageserver"
-	"ferrite/internal/httprange"
-	"ferrite/internal/trust"
-	"ferrite/internal/urlhosts"
+	"ferrite/internal/netutil/httprange"
+	"ferrite/internal/netutil/trust"
+	"ferrite/internal/netutil/urlhosts"
 )
 
 // Config holds the settings of a Client.

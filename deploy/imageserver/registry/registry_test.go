@@ -21,7 +21,7 @@ import (
 
 	"ferrite/deploy/imageserver"
 	"ferrite/deploy/imageserver/registry/registrytest"
-	"ferrite/internal/urlhosts"
+	"ferrite/internal/netutil/urlhosts"
 )
 
 // serve returns the host and port of a server with TLS.

@@ -10,11 +10,11 @@ import (
 	"net/http"
 	"time"
 
-	"ferrite/httpapi/internal/apitoken"
-	"ferrite/httpapi/internal/userfiles"
+	"ferrite/httpapi/internal/auth/apitoken"
+	"ferrite/httpapi/internal/auth/userfiles"
 	"ferrite/httpapi/policy"
-	"ferrite/internal/tokentext"
-	"ferrite/inventory/wire"
+	"ferrite/httpapi/tokentext"
+	"ferrite/node/inventory/wire"
 )
 
 // tokenPrefix begins the user name of an API token. No name in htpasswd_file has a colon.

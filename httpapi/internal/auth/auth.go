@@ -12,12 +12,12 @@ import (
 
 	"github.com/valyala/fasthttp"
 
-	"ferrite/httpapi/internal/signouts"
-	"ferrite/httpapi/internal/userfiles"
+	"ferrite/httpapi/internal/auth/signouts"
+	"ferrite/httpapi/internal/auth/userfiles"
 	"ferrite/httpapi/policy"
-	"ferrite/inventory/wire"
+	"ferrite/internal/openstack/keystone"
 	"ferrite/node"
-	"ferrite/openstack/keystone"
+	"ferrite/node/inventory/wire"
 )
 
 // Credentials are what a request presents.

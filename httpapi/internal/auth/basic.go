@@ -13,15 +13,15 @@ import (
 
 	"github.com/valyala/fasthttp"
 
-	"ferrite/httpapi/internal/apitoken"
+	"ferrite/httpapi/internal/auth/apitoken"
+	"ferrite/httpapi/internal/auth/people"
+	"ferrite/httpapi/internal/auth/signouts"
+	"ferrite/httpapi/internal/auth/userfiles"
 	"ferrite/httpapi/internal/limits"
-	"ferrite/httpapi/internal/people"
-	"ferrite/httpapi/internal/signouts"
-	"ferrite/httpapi/internal/userfiles"
 	"ferrite/httpapi/policy"
-	"ferrite/internal/sso"
-	"ferrite/internal/textfile"
-	"ferrite/inventory/wire"
+	"ferrite/httpapi/sso"
+	"ferrite/internal/text/textfile"
+	"ferrite/node/inventory/wire"
 )
 
 var errNoPassword = basicRefusal(http.StatusUnauthorized, "Authorization required")

@@ -12,13 +12,13 @@ import (
 
 	"golang.org/x/time/rate"
 
-	"ferrite/httpapi/internal/apitoken"
-	"ferrite/httpapi/internal/people"
-	"ferrite/httpapi/internal/signouts"
+	"ferrite/httpapi/internal/auth/apitoken"
+	"ferrite/httpapi/internal/auth/people"
+	"ferrite/httpapi/internal/auth/signouts"
 	"ferrite/httpapi/policy"
-	"ferrite/internal/sso"
-	"ferrite/inventory/wire"
+	"ferrite/httpapi/sso"
 	"ferrite/node"
+	"ferrite/node/inventory/wire"
 )
 
 // personPrefix begins the user name of a person. No name in htpasswd_file has a colon.

@@ -11,8 +11,8 @@ import (
 	"time"
 
 	"ferrite/httpapi/policy"
-	"ferrite/internal/prose"
-	"ferrite/inventory/wire"
+	"ferrite/internal/text/prose"
+	"ferrite/node/inventory/wire"
 )
 
 // These texts go to anybody whom an issuer knows. They show that person's own values, and never those that a rule wants.

@@ -13,13 +13,13 @@ import (
 
 	"github.com/valyala/fasthttp"
 
+	"ferrite/httpapi/internal/auth/signouts"
 	"ferrite/httpapi/internal/limits"
-	"ferrite/httpapi/internal/signouts"
 	"ferrite/httpapi/policy"
-	"ferrite/internal/sso"
-	"ferrite/internal/tokentext"
-	"ferrite/inventory/wire"
+	"ferrite/httpapi/sso"
+	"ferrite/httpapi/tokentext"
 	"ferrite/node"
+	"ferrite/node/inventory/wire"
 )
 
 // A sign-in and the session after it are sealed texts that the client keeps. Conductors store neither, so each step may reach another one.

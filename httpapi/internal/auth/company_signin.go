@@ -7,11 +7,11 @@ import (
 	"context"
 	"time"
 
-	"ferrite/httpapi/internal/apitoken"
-	"ferrite/httpapi/internal/people"
+	"ferrite/httpapi/internal/auth/apitoken"
+	"ferrite/httpapi/internal/auth/people"
 	"ferrite/httpapi/policy"
-	"ferrite/internal/sso"
-	"ferrite/internal/tokentext"
+	"ferrite/httpapi/sso"
+	"ferrite/httpapi/tokentext"
 	"ferrite/node"
 )
 

@@ -8,7 +8,7 @@ import (
 	"strings"
 	"time"
 
-	"ferrite/httpapi/internal/people"
+	"ferrite/httpapi/internal/auth/people"
 	"ferrite/httpapi/policy"
 )
 

@@ -12,10 +12,10 @@ import (
 
 	"github.com/valyala/fasthttp"
 
-	"ferrite/httpapi/internal/signouts"
+	"ferrite/httpapi/internal/auth/signouts"
 	"ferrite/httpapi/policy"
-	"ferrite/internal/sso"
-	"ferrite/internal/tokentext"
+	"ferrite/httpapi/sso"
+	"ferrite/httpapi/tokentext"
 	"ferrite/node"
 )
 

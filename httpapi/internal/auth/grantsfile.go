@@ -15,8 +15,8 @@ import (
 	"go.yaml.in/yaml/v3"
 
 	"ferrite/httpapi/policy"
-	"ferrite/internal/sso"
-	"ferrite/internal/textfile"
+	"ferrite/httpapi/sso"
+	"ferrite/internal/text/textfile"
 )
 
 // ReadGrants reads the file oidc.roles_file. One bad rule fails the whole file, because the rest of a rule could give more than was meant.

@@ -10,7 +10,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"ferrite/httpapi/policy"
-	"ferrite/internal/sso"
+	"ferrite/httpapi/sso"
 )
 
 var companySettings = sso.Settings{Issuer: "https://login.example", GroupsClaim: "roles"}

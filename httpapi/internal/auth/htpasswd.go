@@ -19,7 +19,7 @@ import (
 	"golang.org/x/crypto/bcrypt"
 
 	"ferrite/httpapi/internal/limits"
-	"ferrite/internal/textfile"
+	"ferrite/internal/text/textfile"
 )
 
 // htpasswd knows the users of a file of "user:$2y$..." lines, bcrypt only. The file is read again when it changes.

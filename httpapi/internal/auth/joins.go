@@ -7,7 +7,7 @@ import (
 	"slices"
 	"time"
 
-	"ferrite/httpapi/internal/apitoken"
+	"ferrite/httpapi/internal/auth/apitoken"
 	"ferrite/httpapi/policy"
 	"ferrite/node"
 )

@@ -18,12 +18,12 @@ import (
 
 	"github.com/valyala/fasthttp"
 
+	"ferrite/httpapi/internal/auth/signouts"
 	"ferrite/httpapi/internal/limits"
-	"ferrite/httpapi/internal/signouts"
 	"ferrite/httpapi/policy"
-	"ferrite/inventory/wire"
+	"ferrite/internal/openstack/keystone"
 	"ferrite/node"
-	"ferrite/openstack/keystone"
+	"ferrite/node/inventory/wire"
 )
 
 // errInvalidToken answers a missing or invalid token in Keystone's form.

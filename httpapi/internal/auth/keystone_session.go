@@ -11,11 +11,11 @@ import (
 
 	"github.com/valyala/fasthttp"
 
+	"ferrite/httpapi/internal/auth/signouts"
 	"ferrite/httpapi/internal/limits"
-	"ferrite/httpapi/internal/signouts"
-	"ferrite/inventory/wire"
+	"ferrite/internal/openstack/keystone"
 	"ferrite/node"
-	"ferrite/openstack/keystone"
+	"ferrite/node/inventory/wire"
 )
 
 // A Keystone session is its token and its stamp, sealed into the cookie. It also ends when its token expires or is revoked.

@@ -18,9 +18,9 @@ import (
 	"github.com/valyala/fasthttp"
 
 	"ferrite/httpapi/internal/limits"
-	"ferrite/inventory/wire"
-	"ferrite/openstack/keystone"
-	"ferrite/openstack/keystone/keystonetest"
+	"ferrite/internal/openstack/keystone"
+	"ferrite/internal/openstack/keystone/keystonetest"
+	"ferrite/node/inventory/wire"
 )
 
 // withPassword returns a sign-in.

@@ -11,11 +11,11 @@ import (
 	"strings"
 	"time"
 
-	"ferrite/httpapi/internal/people"
+	"ferrite/httpapi/internal/auth/people"
 	"ferrite/httpapi/policy"
-	"ferrite/internal/prose"
-	"ferrite/internal/sso"
-	"ferrite/internal/tokentext"
+	"ferrite/httpapi/sso"
+	"ferrite/httpapi/tokentext"
+	"ferrite/internal/text/prose"
 	"ferrite/node"
 )
 

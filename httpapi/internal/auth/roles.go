@@ -10,8 +10,8 @@ import (
 	"time"
 
 	"ferrite/httpapi/policy"
-	"ferrite/internal/textfile"
-	"ferrite/inventory/wire"
+	"ferrite/internal/text/textfile"
+	"ferrite/node/inventory/wire"
 )
 
 // ReadRoles reads a file of user:role lines.

@@ -12,7 +12,7 @@ import (
 
 	"github.com/valyala/fasthttp"
 
-	"ferrite/httpapi/internal/signouts"
+	"ferrite/httpapi/internal/auth/signouts"
 )
 
 const (

@@ -7,9 +7,9 @@ import (
 	"context"
 	"time"
 
-	"ferrite/httpapi/internal/apitoken"
+	"ferrite/httpapi/internal/auth/apitoken"
 	"ferrite/httpapi/policy"
-	"ferrite/internal/tokentext"
+	"ferrite/httpapi/tokentext"
 	"ferrite/node"
 )
 

@@ -6,7 +6,7 @@ package auth
 import (
 	"fmt"
 
-	"ferrite/httpapi/internal/userfiles"
+	"ferrite/httpapi/internal/auth/userfiles"
 	"ferrite/httpapi/policy"
 )
 

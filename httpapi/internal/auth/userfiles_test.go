@@ -20,11 +20,11 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
-	"ferrite/httpapi/internal/apitoken"
-	"ferrite/httpapi/internal/userfiles"
+	"ferrite/httpapi/internal/auth/apitoken"
+	"ferrite/httpapi/internal/auth/userfiles"
 	"ferrite/httpapi/policy"
-	"ferrite/internal/slow"
-	"ferrite/internal/sso"
+	"ferrite/httpapi/sso"
+	"ferrite/internal/testkit/slow"
 	"ferrite/persistence"
 	"ferrite/persistence/memory"
 )

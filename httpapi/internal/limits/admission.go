@@ -16,10 +16,10 @@ import (
 	"github.com/valyala/fasthttp"
 
 	"ferrite/internal/errcode"
-	"ferrite/internal/openfiles"
-	"ferrite/internal/rawtcp"
-	"ferrite/inventory/wire"
+	"ferrite/internal/host/openfiles"
+	"ferrite/internal/netutil/rawtcp"
 	"ferrite/node"
+	"ferrite/node/inventory/wire"
 )
 
 // listener admits its connections through the gate. It may be closed twice: by Shutdown and by fasthttp.

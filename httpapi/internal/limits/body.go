@@ -16,7 +16,7 @@ import (
 	"github.com/valyala/fasthttp"
 
 	"ferrite/internal/errcode"
-	"ferrite/inventory/wire"
+	"ferrite/node/inventory/wire"
 )
 
 // refused marks a request whose body is not read; its value is a key of refusals. A client's own copy of this header is deleted.

@@ -14,7 +14,7 @@ import (
 
 	"github.com/valyala/fasthttp"
 
-	"ferrite/inventory/wire"
+	"ferrite/node/inventory/wire"
 )
 
 const (

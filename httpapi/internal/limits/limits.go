@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"ferrite/internal/config"
-	"ferrite/internal/openfiles"
+	"ferrite/internal/host/openfiles"
 )
 
 // Limits bound the resources that clients can consume. A zero field is the default of its setting; the package documentation lists them

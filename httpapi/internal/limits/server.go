@@ -20,8 +20,8 @@ import (
 
 	"github.com/valyala/fasthttp"
 
-	"ferrite/internal/byteshare"
-	"ferrite/internal/ctxtime"
+	"ferrite/internal/sched/byteshare"
+	"ferrite/internal/sched/ctxtime"
 )
 
 // Gate is an HTTP server that admits and counts connections. At the limit it evicts the one that has waited longest for its next

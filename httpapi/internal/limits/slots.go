@@ -7,8 +7,8 @@ import (
 	"net/http"
 	"time"
 
-	"ferrite/inventory/wire"
 	"ferrite/node"
+	"ferrite/node/inventory/wire"
 )
 
 // slots are the work slots, one per request that parses a body or reads the store. Bulk requests may use three quarters of them, so that

@@ -7,7 +7,7 @@ import (
 	"context"
 	"time"
 
-	"ferrite/internal/ctxtime"
+	"ferrite/internal/sched/ctxtime"
 )
 
 // stallGrace is how long a stopping server waits for a client that takes or sends nothing. The usual timeouts would use up all the

@@ -12,8 +12,8 @@ import (
 
 	"github.com/google/btree"
 
-	"ferrite/inventory/wire"
 	"ferrite/node"
+	"ferrite/node/inventory/wire"
 	"ferrite/persistence"
 )
 

@@ -12,8 +12,8 @@ import (
 	"github.com/stretchr/testify/assert"
 
 	"ferrite/httpapi/policy"
-	"ferrite/inventory/wire"
 	"ferrite/node"
+	"ferrite/node/inventory/wire"
 )
 
 func TestCachedJSONIsServedOnlyForTheSameKeyRevisionAndPlacement(t *testing.T) {

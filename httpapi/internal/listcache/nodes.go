@@ -9,8 +9,8 @@ import (
 	"time"
 
 	"ferrite/httpapi/policy"
-	"ferrite/inventory/wire"
 	"ferrite/node"
+	"ferrite/node/inventory/wire"
 )
 
 const (

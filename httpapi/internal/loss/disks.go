@@ -6,9 +6,9 @@ package loss
 import (
 	"slices"
 
-	"ferrite/internal/rootdevice"
 	"ferrite/node"
 	"ferrite/node/flowplan"
+	"ferrite/node/rootdevice"
 )
 
 // disks decides the fates of a machine's disks.

@@ -8,9 +8,9 @@ import (
 	"slices"
 	"strings"
 
-	"ferrite/internal/prose"
-	"ferrite/inventory/health"
+	"ferrite/internal/text/prose"
 	"ferrite/node"
+	"ferrite/node/inventory/health"
 )
 
 // Kinds of notices about what the records show.

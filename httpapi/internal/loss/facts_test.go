@@ -8,9 +8,9 @@ import (
 
 	"github.com/stretchr/testify/assert"
 
-	"ferrite/inventory/health"
 	"ferrite/node"
 	"ferrite/node/flowplan"
+	"ferrite/node/inventory/health"
 )
 
 func TestOnlyCriticalProblemsAreNamed(t *testing.T) {

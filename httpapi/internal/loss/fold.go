@@ -11,8 +11,8 @@ import (
 	"strings"
 
 	"ferrite/httpapi/internal/obstacle"
-	"ferrite/internal/hostrange"
-	"ferrite/internal/plantext"
+	"ferrite/internal/text/hostrange"
+	"ferrite/internal/text/plantext"
 )
 
 // Bounds of a plan. Together they keep it below a megabyte, and its sentences below another.

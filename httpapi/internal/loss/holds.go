@@ -11,7 +11,7 @@ import (
 	"strings"
 
 	"ferrite/internal/errcode"
-	"ferrite/internal/redact"
+	"ferrite/internal/text/redact"
 	"ferrite/node"
 )
 

@@ -4,8 +4,8 @@
 package loss
 
 import (
-	"ferrite/fleet/enroll/intake"
 	"ferrite/node"
+	"ferrite/node/enroll/intake"
 )
 
 // FoundRunning is the notice before the first erasure of a machine that ran at its verification.

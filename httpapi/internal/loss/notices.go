@@ -8,7 +8,7 @@ import (
 	"slices"
 	"strings"
 
-	"ferrite/internal/hostrange"
+	"ferrite/internal/text/hostrange"
 )
 
 // Bounds of the notices of a plan.

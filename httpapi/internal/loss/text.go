@@ -6,8 +6,8 @@ package loss
 import (
 	"slices"
 
-	"ferrite/internal/plantext"
-	"ferrite/internal/redact"
+	"ferrite/internal/text/plantext"
+	"ferrite/internal/text/redact"
 	"ferrite/node"
 	"ferrite/node/flowplan"
 )

@@ -8,9 +8,9 @@ import (
 	"slices"
 	"strings"
 
-	"ferrite/inventory"
-	"ferrite/inventory/selector"
 	"ferrite/node"
+	"ferrite/node/inventory"
+	"ferrite/node/inventory/selector"
 	"ferrite/persistence"
 )
 

@@ -13,9 +13,9 @@ import (
 	"strconv"
 	"strings"
 
-	"ferrite/internal/hostaddr"
-	"ferrite/inventory/selector"
 	"ferrite/node"
+	"ferrite/node/inventory/hostaddr"
+	"ferrite/node/inventory/selector"
 )
 
 const (

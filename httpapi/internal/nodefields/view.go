@@ -9,9 +9,9 @@ import (
 	"strconv"
 
 	"ferrite/httpapi/policy"
-	"ferrite/inventory/selector"
-	"ferrite/inventory/wire"
 	"ferrite/node"
+	"ferrite/node/inventory/selector"
+	"ferrite/node/inventory/wire"
 )
 
 // View is the fields as one caller may read them.

@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"ferrite/httpapi/policy"
-	"ferrite/internal/redact"
+	"ferrite/internal/text/redact"
 	"ferrite/node"
 	"ferrite/node/flowplan"
 	"ferrite/node/gate"

@@ -11,7 +11,7 @@ import (
 	"strconv"
 	"strings"
 
-	"ferrite/inventory/wire"
+	"ferrite/node/inventory/wire"
 )
 
 // Endpoint is a route as the document shows it.

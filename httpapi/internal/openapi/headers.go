@@ -7,7 +7,7 @@ import (
 	"strings"
 
 	"ferrite/internal/errcode"
-	"ferrite/inventory/wire"
+	"ferrite/node/inventory/wire"
 )
 
 // headerTexts describe the headers that an Operation may name.

@@ -13,7 +13,7 @@ import (
 
 	"github.com/google/jsonschema-go/jsonschema"
 
-	"ferrite/inventory/wire"
+	"ferrite/node/inventory/wire"
 )
 
 // Schema is a JSON Schema.

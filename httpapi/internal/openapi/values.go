@@ -5,8 +5,8 @@ package openapi
 
 import (
 	"ferrite/internal/errcode"
-	"ferrite/inventory"
 	"ferrite/node"
+	"ferrite/node/inventory"
 )
 
 // knownValues returns the members that hold a state or a code, by the title of their schema. Neither a Go type nor a

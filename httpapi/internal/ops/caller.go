@@ -12,11 +12,11 @@ import (
 	"ferrite/deploy/instance"
 	"ferrite/deploy/preflight"
 	"ferrite/httpapi/internal/limits"
-	"ferrite/httpapi/internal/namedimages"
-	"ferrite/httpapi/internal/quota"
+	"ferrite/httpapi/internal/ops/namedimages"
+	"ferrite/httpapi/internal/ops/quota"
 	"ferrite/httpapi/policy"
+	"ferrite/internal/openstack/keystone"
 	"ferrite/node"
-	"ferrite/openstack/keystone"
 	"ferrite/persistence"
 )
 

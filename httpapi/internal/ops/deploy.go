@@ -12,11 +12,11 @@ import (
 	"time"
 
 	"ferrite/deploy/instance"
-	"ferrite/httpapi/internal/quota"
+	"ferrite/httpapi/internal/ops/quota"
 	"ferrite/httpapi/policy"
 	"ferrite/internal/errcode"
-	"ferrite/inventory/wire"
 	"ferrite/node"
+	"ferrite/node/inventory/wire"
 )
 
 // Installation is a checked request for one node.

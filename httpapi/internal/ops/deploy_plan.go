@@ -14,12 +14,12 @@ import (
 	"ferrite/deploy/instance"
 	"ferrite/httpapi/policy"
 	"ferrite/internal/errcode"
-	"ferrite/internal/hostaddr"
-	"ferrite/internal/rootdevice"
-	"ferrite/inventory"
-	"ferrite/inventory/wire"
 	"ferrite/node"
 	"ferrite/node/flowplan"
+	"ferrite/node/inventory"
+	"ferrite/node/inventory/hostaddr"
+	"ferrite/node/inventory/wire"
+	"ferrite/node/rootdevice"
 	"ferrite/persistence"
 )
 

@@ -10,12 +10,12 @@ import (
 	"reflect"
 	"strings"
 
-	"ferrite/fleet/enroll/intake"
 	"ferrite/httpapi/policy"
 	"ferrite/internal/errcode"
-	"ferrite/inventory"
-	"ferrite/inventory/wire"
 	"ferrite/node"
+	"ferrite/node/enroll/intake"
+	"ferrite/node/inventory"
+	"ferrite/node/inventory/wire"
 	"ferrite/persistence"
 )
 

@@ -11,13 +11,13 @@ import (
 	"slices"
 	"strings"
 
-	"ferrite/fleet/enroll/intake"
 	"ferrite/httpapi/internal/auth"
-	"ferrite/httpapi/internal/quota"
-	"ferrite/internal/jsonvalue"
-	"ferrite/inventory"
-	"ferrite/inventory/wire"
+	"ferrite/httpapi/internal/ops/quota"
+	"ferrite/internal/text/jsonvalue"
 	"ferrite/node"
+	"ferrite/node/enroll/intake"
+	"ferrite/node/inventory"
+	"ferrite/node/inventory/wire"
 )
 
 // commit makes some writes, after all of them have passed the policy and the checks of their values.

@@ -6,10 +6,10 @@ package ops
 import (
 	"context"
 
-	"ferrite/fleet/enroll/intake"
-	"ferrite/httpapi/internal/quota"
-	"ferrite/inventory"
+	"ferrite/httpapi/internal/ops/quota"
 	"ferrite/node"
+	"ferrite/node/enroll/intake"
+	"ferrite/node/inventory"
 )
 
 // machineWrites are the writes that create a node and its parts.

@@ -11,7 +11,7 @@ import (
 	"strings"
 
 	"ferrite/deploy/instance"
-	"ferrite/internal/urlhosts"
+	"ferrite/internal/netutil/urlhosts"
 	"ferrite/node"
 )
 

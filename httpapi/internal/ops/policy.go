@@ -10,8 +10,8 @@ import (
 	"ferrite/httpapi/internal/auth"
 	"ferrite/httpapi/policy"
 	"ferrite/internal/errcode"
-	"ferrite/inventory/wire"
 	"ferrite/node"
+	"ferrite/node/inventory/wire"
 )
 
 // Require returns a 403 unless the rule allows the caller to act on t.

@@ -10,9 +10,9 @@ import (
 
 	"ferrite/httpapi/internal/limits"
 	"ferrite/internal/errcode"
-	"ferrite/inventory/wire"
 	"ferrite/node"
 	"ferrite/node/flowplan"
+	"ferrite/node/inventory/wire"
 	"ferrite/persistence"
 )
 

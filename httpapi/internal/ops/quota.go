@@ -4,7 +4,7 @@
 package ops
 
 import (
-	"ferrite/httpapi/internal/quota"
+	"ferrite/httpapi/internal/ops/quota"
 	"ferrite/node"
 	"ferrite/persistence"
 )

@@ -10,8 +10,8 @@ import (
 	"slices"
 	"time"
 
-	"ferrite/internal/ctxtime"
-	"ferrite/inventory"
+	"ferrite/internal/sched/ctxtime"
+	"ferrite/node/inventory"
 	"ferrite/persistence"
 )
 

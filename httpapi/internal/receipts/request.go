@@ -13,8 +13,8 @@ import (
 	"net/http"
 
 	"ferrite/internal/errcode"
-	"ferrite/inventory/wire"
 	"ferrite/node"
+	"ferrite/node/inventory/wire"
 	"ferrite/persistence"
 )
 

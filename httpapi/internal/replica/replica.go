@@ -12,8 +12,8 @@ import (
 	"sync/atomic"
 	"time"
 
-	"ferrite/internal/ctxtime"
-	"ferrite/internal/prose"
+	"ferrite/internal/sched/ctxtime"
+	"ferrite/internal/text/prose"
 	"ferrite/node"
 	"ferrite/persistence"
 )

@@ -21,9 +21,9 @@ import (
 
 	"ferrite/console/stream"
 	"ferrite/httpapi/internal/limits"
-	"ferrite/internal/ctxtime"
 	"ferrite/internal/errcode"
-	"ferrite/inventory/wire"
+	"ferrite/internal/sched/ctxtime"
+	"ferrite/node/inventory/wire"
 )
 
 const (

@@ -14,7 +14,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"ferrite/console/stream"
-	"ferrite/inventory/wire"
+	"ferrite/node/inventory/wire"
 )
 
 // endlessViewer always has output, and counts the bytes that were taken from it.

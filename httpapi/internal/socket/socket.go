@@ -16,7 +16,7 @@ import (
 	"github.com/gobwas/ws/wsutil"
 	"github.com/valyala/fasthttp"
 
-	"ferrite/inventory/wire"
+	"ferrite/node/inventory/wire"
 )
 
 // These times apply to every kind of connection.

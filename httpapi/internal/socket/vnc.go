@@ -15,7 +15,7 @@ import (
 	"github.com/gobwas/ws/wsutil"
 
 	"ferrite/bmc"
-	"ferrite/internal/ctxtime"
+	"ferrite/internal/sched/ctxtime"
 	"ferrite/node"
 )
 

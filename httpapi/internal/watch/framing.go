@@ -12,8 +12,8 @@ import (
 
 	"ferrite/httpapi/internal/socket"
 	"ferrite/internal/errcode"
-	"ferrite/inventory/wire"
 	"ferrite/node"
+	"ferrite/node/inventory/wire"
 )
 
 // framing carries the messages of a watch: as server-sent events or over a WebSocket.

@@ -13,9 +13,9 @@ import (
 	"time"
 
 	"ferrite/httpapi/internal/limits"
-	"ferrite/internal/ctxtime"
-	"ferrite/inventory/wire"
+	"ferrite/internal/sched/ctxtime"
 	"ferrite/node"
+	"ferrite/node/inventory/wire"
 	"ferrite/persistence"
 )
 

@@ -12,9 +12,9 @@ import (
 	"sync"
 
 	"ferrite/httpapi/internal/socket"
-	"ferrite/inventory"
-	"ferrite/inventory/wire"
 	"ferrite/node"
+	"ferrite/node/inventory"
+	"ferrite/node/inventory/wire"
 	"ferrite/persistence"
 )
 

@@ -10,7 +10,7 @@ import (
 	"strings"
 	"time"
 
-	"ferrite/internal/ctxtime"
+	"ferrite/internal/sched/ctxtime"
 )
 
 const (

@@ -14,8 +14,8 @@ import (
 
 	"ferrite/httpapi/internal/limits"
 	"ferrite/httpapi/internal/socket"
-	"ferrite/inventory/wire"
 	"ferrite/node"
+	"ferrite/node/inventory/wire"
 )
 
 // watchLife bounds a watch: it ends after one to two of these, so that its credentials are checked again.

@@ -7,8 +7,8 @@ import (
 	"cmp"
 	"slices"
 
-	"ferrite/internal/rootdevice"
 	"ferrite/node"
+	"ferrite/node/rootdevice"
 )
 
 // This file is the table "Which disk gets the image" of docs/guides/REPAIRS.md. The first row that fits decides (D3).

@@ -7,8 +7,8 @@ import (
 	"cmp"
 	"slices"
 
-	"ferrite/internal/rootdevice"
 	"ferrite/node"
+	"ferrite/node/rootdevice"
 )
 
 // rootChoice holds what the choice of a root disk goes by.

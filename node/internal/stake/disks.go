@@ -8,8 +8,8 @@ import (
 	"slices"
 	"time"
 
-	"ferrite/internal/rootdevice"
 	"ferrite/node"
+	"ferrite/node/rootdevice"
 )
 
 // Disks is the record of a node's disks, opened for a judgement or a change. Its methods never change the node.

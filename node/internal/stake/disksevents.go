@@ -8,8 +8,8 @@ import (
 	"slices"
 	"strings"
 
-	"ferrite/internal/rootdevice"
 	"ferrite/node"
+	"ferrite/node/rootdevice"
 )
 
 // This file says what each event in the life of a machine makes of its disks.

@@ -10,8 +10,8 @@ import (
 	"slices"
 	"strings"
 
-	"ferrite/internal/rootdevice"
 	"ferrite/node"
+	"ferrite/node/rootdevice"
 )
 
 // An entry of skip_block_devices is pinned to the disks that it has matched. It protects them for as long as it stands,

@@ -8,8 +8,8 @@ import (
 	"slices"
 	"strings"
 
-	"ferrite/internal/rootdevice"
 	"ferrite/node"
+	"ferrite/node/rootdevice"
 )
 
 const (

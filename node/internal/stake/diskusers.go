@@ -8,8 +8,8 @@ import (
 	"slices"
 	"strings"
 
-	"ferrite/internal/rootdevice"
 	"ferrite/node"
+	"ferrite/node/rootdevice"
 )
 
 // Fleet finds what other nodes know of a disk. The zero value has no other nodes.

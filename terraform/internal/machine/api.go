@@ -13,8 +13,8 @@ import (
 	"github.com/google/uuid"
 
 	"ferrite/client"
-	"ferrite/internal/ctxtime"
 	"ferrite/internal/errcode"
+	"ferrite/internal/sched/ctxtime"
 )
 
 const (

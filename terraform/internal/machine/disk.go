@@ -10,8 +10,8 @@ import (
 	"strings"
 
 	"ferrite/client"
-	"ferrite/internal/rootdevice"
 	"ferrite/node"
+	"ferrite/node/rootdevice"
 )
 
 // UnnamedDisk describes the root disk where nothing says which that is.

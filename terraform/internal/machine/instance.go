@@ -13,7 +13,7 @@ import (
 
 	"ferrite/client"
 	"ferrite/internal/errcode"
-	"ferrite/internal/redact"
+	"ferrite/internal/text/redact"
 	"ferrite/node"
 )
 

@@ -19,8 +19,8 @@ import (
 	"github.com/hashicorp/terraform-plugin-framework/types"
 
 	"ferrite/client"
+	"ferrite/deploy/image/imagename"
 	"ferrite/internal/errcode"
-	"ferrite/internal/imagename"
 )
 
 // images is the resource ferrite_image.

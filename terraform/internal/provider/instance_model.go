@@ -15,9 +15,9 @@ import (
 	"github.com/hashicorp/terraform-plugin-framework/tfsdk"
 	"github.com/hashicorp/terraform-plugin-framework/types"
 
-	"ferrite/internal/hostaddr"
-	"ferrite/internal/redact"
+	"ferrite/internal/text/redact"
 	"ferrite/node"
+	"ferrite/node/inventory/hostaddr"
 	"ferrite/terraform/internal/machine"
 )
 

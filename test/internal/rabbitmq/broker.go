@@ -16,8 +16,8 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"ferrite/internal/launch"
-	"ferrite/internal/launch/launchtest"
+	"ferrite/internal/host/launch"
+	"ferrite/internal/host/launch/launchtest"
 )
 
 const (

@@ -18,8 +18,8 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"ferrite/internal/launch"
-	"ferrite/internal/launch/launchtest"
+	"ferrite/internal/host/launch"
+	"ferrite/internal/host/launch/launchtest"
 )
 
 // Topic is Ironic's default topic.

@@ -57,6 +57,6 @@ func TestWhatPutsAPackageUnderTheDetector(t *testing.T) {
 func TestOurDeclarationsAreTrue(t *testing.T) {
 	listed, err := list(os.DirFS("../../.."))
 	require.NoError(t, err)
-	assert.Subset(t, listed, []string{"ferrite/actors", "ferrite/conductor", "ferrite/persistence/raftstore"})
+	assert.Subset(t, listed, []string{"ferrite/actors", "ferrite/cluster/conductor", "ferrite/persistence/raftstore"})
 	assert.NotContains(t, listed, "ferrite/node")
 }

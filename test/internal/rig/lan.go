@@ -11,7 +11,7 @@ import (
 	"slices"
 	"testing"
 
-	"ferrite/internal/testwait"
+	"ferrite/internal/testkit/testwait"
 )
 
 // LAN is a small network: each conductor in a namespace of its own, on one bridge with the test, which has the BMCs. All

@@ -71,6 +71,7 @@ func TestMutants(t *testing.T) {
 	if os.Getenv("SAFETY_MUTANTS") == "" {
 		t.Skip(`run it with "make safety-mutants"`)
 	}
+	require.NotEmpty(t, table, "the go:linkname above no longer finds the gate's table")
 	var survivors []string
 	for row := range table {
 		for _, kind := range table[row].Kinds {

@@ -9,7 +9,7 @@ import (
 	"strings"
 
 	"ferrite/bmc/redfish/resource"
-	"ferrite/inventory/health"
+	"ferrite/node/inventory/health"
 )
 
 type object = resource.Object

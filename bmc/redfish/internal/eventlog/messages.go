@@ -8,8 +8,8 @@ import (
 	"slices"
 	"strings"
 
-	"ferrite/inventory/health"
 	"ferrite/node"
+	"ferrite/node/inventory/health"
 )
 
 // message is what an entry means.

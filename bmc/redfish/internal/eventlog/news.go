@@ -10,7 +10,7 @@ import (
 	"strings"
 
 	"ferrite/bmc/redfish/resource"
-	"ferrite/inventory/health"
+	"ferrite/node/inventory/health"
 )
 
 // isLost reports whether the BMC has given no answer, so that further requests would only add to its trouble.

@@ -14,8 +14,8 @@ import (
 	"time"
 
 	"ferrite/bmc/redfish/resource"
-	"ferrite/inventory/health"
 	"ferrite/node"
+	"ferrite/node/inventory/health"
 )
 
 // maxFetched bounds the entries that are fetched one by one, from a log that lists only links.

@@ -9,8 +9,8 @@ import (
 	"strconv"
 	"strings"
 
-	"ferrite/inventory/health"
 	"ferrite/node"
+	"ferrite/node/inventory/health"
 )
 
 // Severity is optional in a log entry, and Supermicro's X10 never has it. Such an entry is rated by its codes and its words.

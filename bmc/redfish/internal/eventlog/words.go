@@ -8,8 +8,8 @@ import (
 	"regexp"
 	"slices"
 
-	"ferrite/inventory/health"
 	"ferrite/node"
+	"ferrite/node/inventory/health"
 )
 
 // meaning is a pattern for the words of a BMC. Each vendor has its own registry of messages, but all write English.

@@ -7,8 +7,8 @@ import (
 	"path"
 	"slices"
 
-	"ferrite/inventory/health"
 	"ferrite/node"
+	"ferrite/node/inventory/health"
 )
 
 // This file finds the faults of processors and memory, in the machine's own system and on its baseboards.

@@ -10,8 +10,8 @@ import (
 	"time"
 
 	"ferrite/bmc/redfish/resource"
-	"ferrite/inventory/health"
 	"ferrite/node"
+	"ferrite/node/inventory/health"
 )
 
 // Logs interprets what a BMC says in words; package eventlog implements it.

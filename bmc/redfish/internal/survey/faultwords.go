@@ -10,8 +10,8 @@ import (
 	"strconv"
 	"strings"
 
-	"ferrite/inventory/health"
 	"ferrite/node"
+	"ferrite/node/inventory/health"
 )
 
 // severityOf returns the worse of a resource's own health and that of its parts; "" = both are well or unknown.

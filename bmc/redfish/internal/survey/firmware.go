@@ -11,8 +11,8 @@ import (
 	"time"
 
 	"ferrite/bmc/redfish/resource"
-	"ferrite/internal/placeholder"
 	"ferrite/node"
+	"ferrite/node/placeholder"
 )
 
 const (

@@ -13,8 +13,8 @@ import (
 	"strings"
 
 	"ferrite/bmc/redfish/resource"
-	"ferrite/inventory"
 	"ferrite/node"
+	"ferrite/node/inventory"
 )
 
 const (

@@ -12,8 +12,8 @@ import (
 	"strings"
 
 	"ferrite/bmc/redfish/resource"
-	"ferrite/inventory"
 	"ferrite/node"
+	"ferrite/node/inventory"
 )
 
 // NetworkCards reads only the addresses for a node's ports.

@@ -11,8 +11,8 @@ import (
 	"time"
 
 	"ferrite/bmc/redfish/resource"
-	"ferrite/internal/placeholder"
 	"ferrite/node"
+	"ferrite/node/placeholder"
 )
 
 // enclosures are the types of chassis that stand for a whole machine. The others are parts, which have serial numbers of their own.

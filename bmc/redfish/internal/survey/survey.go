@@ -10,7 +10,7 @@ import (
 	"time"
 
 	"ferrite/bmc/redfish/resource"
-	"ferrite/inventory/health"
+	"ferrite/node/inventory/health"
 )
 
 // Bounds of a survey.

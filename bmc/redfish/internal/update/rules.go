@@ -14,7 +14,7 @@ import (
 	"ferrite/bmc/redfish/engine"
 	"ferrite/bmc/redfish/internal/tasks"
 	"ferrite/bmc/redfish/resource"
-	"ferrite/internal/wallclock"
+	"ferrite/internal/host/wallclock"
 	"ferrite/node"
 )
 

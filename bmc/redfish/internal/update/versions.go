@@ -4,8 +4,8 @@
 package update
 
 import (
-	"ferrite/internal/fwversion"
 	"ferrite/node"
+	"ferrite/node/inventory/fwversion"
 )
 
 // Runs reports whether a reported version is the wanted one. Versions that cannot be compared are not.

@@ -10,7 +10,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"ferrite/bench"
-	"ferrite/cmd/ferrite/internal/cmdutil"
+	"ferrite/cmd/ferrite/internal/cli/cmdutil"
 )
 
 func newAPI(env *cmdutil.Env) *cobra.Command {

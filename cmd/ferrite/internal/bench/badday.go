@@ -11,7 +11,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"ferrite/bench"
-	"ferrite/cmd/ferrite/internal/cmdutil"
+	"ferrite/cmd/ferrite/internal/cli/cmdutil"
 )
 
 func newBadDay(env *cmdutil.Env) *cobra.Command {

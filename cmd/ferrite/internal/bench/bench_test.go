@@ -15,7 +15,7 @@ import (
 	"testing"
 
 	"ferrite/bench"
-	"ferrite/cmd/ferrite/internal/cmdutil"
+	"ferrite/cmd/ferrite/internal/cli/cmdutil"
 )
 
 // measured is a report as a bench of ten BMCs makes it, with ratios ours : theirs.

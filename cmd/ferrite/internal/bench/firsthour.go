@@ -12,7 +12,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"ferrite/bench"
-	"ferrite/cmd/ferrite/internal/cmdutil"
+	"ferrite/cmd/ferrite/internal/cli/cmdutil"
 )
 
 func newFirstHour(env *cmdutil.Env) *cobra.Command {

@@ -16,7 +16,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"ferrite/bench"
-	"ferrite/cmd/ferrite/internal/cmdutil"
+	"ferrite/cmd/ferrite/internal/cli/cmdutil"
 )
 
 // ironicFlags are those of "bench ironic".

@@ -10,8 +10,8 @@ import (
 	"github.com/spf13/cobra"
 
 	"ferrite/bench"
-	"ferrite/cmd/ferrite/internal/cmdutil"
-	"ferrite/sim"
+	"ferrite/cmd/ferrite/internal/cli/cmdutil"
+	"ferrite/internal/sim"
 )
 
 // profileFlags are the flags with which a bench runs the product's commands on machines that take time.

@@ -18,7 +18,7 @@ import (
 	"golang.org/x/sys/unix"
 
 	"ferrite/bench"
-	"ferrite/cmd/ferrite/internal/cmdutil"
+	"ferrite/cmd/ferrite/internal/cli/cmdutil"
 )
 
 // pseudo opens a terminal of a size: what is written to tty is read from screen.

@@ -22,8 +22,8 @@ import (
 	"github.com/vbauerster/mpb/v8/decor"
 
 	"ferrite/bench"
-	"ferrite/cmd/ferrite/internal/cmdutil"
-	"ferrite/cmd/ferrite/internal/ui"
+	"ferrite/cmd/ferrite/internal/cli/cmdutil"
+	"ferrite/cmd/ferrite/internal/cli/ui"
 )
 
 // benchFlags are the flags that all benchmarks share.

@@ -6,7 +6,7 @@ package laws
 import (
 	"testing"
 
-	"ferrite/sim"
+	"ferrite/internal/sim"
 	tl "ferrite/test/safety/internal/timeline"
 )
 

@@ -9,7 +9,7 @@ import (
 	"strings"
 	"time"
 
-	"ferrite/sim"
+	"ferrite/internal/sim"
 	"ferrite/test/safety/internal/timeline"
 )
 

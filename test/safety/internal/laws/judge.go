@@ -8,7 +8,7 @@ import (
 	"slices"
 	"time"
 
-	"ferrite/sim"
+	"ferrite/internal/sim"
 	"ferrite/test/safety/internal/timeline"
 )
 

@@ -10,7 +10,7 @@ import (
 
 	"github.com/stretchr/testify/assert"
 
-	"ferrite/sim"
+	"ferrite/internal/sim"
 	tl "ferrite/test/safety/internal/timeline"
 )
 

@@ -7,7 +7,7 @@ import (
 	"slices"
 	"time"
 
-	"ferrite/sim"
+	"ferrite/internal/sim"
 )
 
 // Agent is the agent of one boot.

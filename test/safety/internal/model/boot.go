@@ -7,8 +7,8 @@ import (
 	"cmp"
 	"time"
 
+	"ferrite/internal/sim"
 	"ferrite/node/gate"
-	"ferrite/sim"
 )
 
 // Site is what machines can ask of the conductors. A node is named by its UUID.

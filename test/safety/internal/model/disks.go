@@ -7,8 +7,8 @@ import (
 	"fmt"
 	"slices"
 
+	"ferrite/internal/sim"
 	"ferrite/node/gate"
-	"ferrite/sim"
 	"ferrite/test/safety/internal/timeline"
 )
 

@@ -7,8 +7,8 @@ import (
 	"slices"
 	"time"
 
+	"ferrite/internal/sim"
 	"ferrite/node/gate"
-	"ferrite/sim"
 )
 
 // Stage is how far a BMC has come with an image.

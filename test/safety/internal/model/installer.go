@@ -6,7 +6,7 @@ package model
 import (
 	"time"
 
-	"ferrite/sim"
+	"ferrite/internal/sim"
 	"ferrite/test/safety/internal/timeline"
 )
 

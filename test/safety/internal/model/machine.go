@@ -6,8 +6,8 @@ package model
 import (
 	"time"
 
+	"ferrite/internal/sim"
 	"ferrite/node/gate"
-	"ferrite/sim"
 	"ferrite/test/safety/internal/timeline"
 )
 

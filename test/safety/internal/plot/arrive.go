@@ -9,9 +9,9 @@ import (
 	"fmt"
 	"slices"
 
-	"ferrite/fleet/enroll/intake"
-	"ferrite/inventory/wire"
 	"ferrite/node"
+	"ferrite/node/enroll/intake"
+	"ferrite/node/inventory/wire"
 	"ferrite/test/safety/internal/standin"
 	"ferrite/test/safety/internal/timeline"
 )

@@ -6,9 +6,9 @@ package plot
 import (
 	"math/rand/v2"
 
-	"ferrite/inventory/wire"
 	"ferrite/node"
 	"ferrite/node/gate"
+	"ferrite/node/inventory/wire"
 	"ferrite/test/safety/internal/standin"
 	"ferrite/test/safety/internal/timeline"
 )

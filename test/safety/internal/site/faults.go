@@ -11,7 +11,7 @@ import (
 	"syscall"
 	"time"
 
-	"ferrite/internal/ctxtime"
+	"ferrite/internal/sched/ctxtime"
 	"ferrite/test/safety/internal/timeline"
 	"ferrite/test/safety/internal/world"
 )

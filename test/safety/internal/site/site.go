@@ -19,9 +19,9 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"ferrite/internal/launch"
-	"ferrite/internal/launch/launchtest"
-	"ferrite/internal/testwait"
+	"ferrite/internal/host/launch"
+	"ferrite/internal/host/launch/launchtest"
+	"ferrite/internal/testkit/testwait"
 	"ferrite/test/internal/rig"
 	"ferrite/test/safety/internal/timeline"
 )

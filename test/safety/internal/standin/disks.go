@@ -8,9 +8,9 @@ import (
 	"fmt"
 	"slices"
 
-	"ferrite/internal/rootdevice"
 	"ferrite/node"
 	"ferrite/node/flowplan"
+	"ferrite/node/rootdevice"
 	"ferrite/test/safety/internal/laws"
 	"ferrite/test/safety/internal/model"
 	"ferrite/test/safety/internal/timeline"

@@ -7,7 +7,7 @@ import (
 	"fmt"
 	"time"
 
-	"ferrite/conductor/drivers"
+	"ferrite/cluster/conductor/drivers"
 	"ferrite/internal/config"
 	"ferrite/node"
 	"ferrite/node/rules"

@@ -8,8 +8,8 @@ import (
 	"slices"
 
 	"ferrite/deploy/recognize"
-	"ferrite/inventory"
 	"ferrite/node"
+	"ferrite/node/inventory"
 	"ferrite/test/safety/internal/model"
 )
 

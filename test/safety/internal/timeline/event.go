@@ -7,7 +7,7 @@ import (
 	"fmt"
 	"strings"
 
-	"ferrite/sim"
+	"ferrite/internal/sim"
 )
 
 // Event is anything in a timeline.

@@ -9,7 +9,7 @@ import (
 	"net/http"
 	"time"
 
-	"ferrite/internal/ctxtime"
+	"ferrite/internal/sched/ctxtime"
 	"ferrite/test/safety/internal/timeline"
 	"ferrite/test/safety/internal/world"
 )

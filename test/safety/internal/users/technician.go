@@ -10,7 +10,7 @@ import (
 	"sync"
 	"time"
 
-	"ferrite/internal/ctxtime"
+	"ferrite/internal/sched/ctxtime"
 	"ferrite/test/safety/internal/advice"
 	"ferrite/test/safety/internal/timeline"
 	"ferrite/test/safety/internal/world"

@@ -15,7 +15,7 @@ import (
 	"reflect"
 	"time"
 
-	"ferrite/internal/ctxtime"
+	"ferrite/internal/sched/ctxtime"
 	"ferrite/test/safety/internal/timeline"
 	"ferrite/test/safety/internal/world"
 )

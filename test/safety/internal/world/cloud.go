@@ -14,7 +14,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"ferrite/sim/simcloud"
+	"ferrite/internal/sim/simcloud"
 	"ferrite/test/safety/internal/timeline"
 )
 

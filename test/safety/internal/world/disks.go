@@ -9,8 +9,8 @@ import (
 	"slices"
 	"sync"
 
-	"ferrite/sim"
-	"ferrite/sim/agents"
+	"ferrite/internal/sim"
+	"ferrite/internal/sim/agents"
 	"ferrite/test/safety/internal/timeline"
 )
 

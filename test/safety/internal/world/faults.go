@@ -12,11 +12,11 @@ import (
 	"sync/atomic"
 	"time"
 
-	"ferrite/internal/ctxtime"
-	"ferrite/sim"
-	"ferrite/sim/agents"
-	"ferrite/sim/redfish"
-	"ferrite/sim/simcloud"
+	"ferrite/internal/sched/ctxtime"
+	"ferrite/internal/sim"
+	"ferrite/internal/sim/agents"
+	"ferrite/internal/sim/redfish"
+	"ferrite/internal/sim/simcloud"
 	"ferrite/test/safety/internal/timeline"
 )
 

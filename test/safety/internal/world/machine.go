@@ -9,9 +9,9 @@ import (
 	"sync/atomic"
 	"time"
 
-	"ferrite/sim"
-	"ferrite/sim/agents"
-	"ferrite/sim/redfish"
+	"ferrite/internal/sim"
+	"ferrite/internal/sim/agents"
+	"ferrite/internal/sim/redfish"
 	"ferrite/test/safety/internal/timeline"
 )
 

@@ -13,8 +13,8 @@ import (
 
 	"github.com/google/uuid"
 
-	"ferrite/internal/ctxtime"
-	"ferrite/sim/agents"
+	"ferrite/internal/sched/ctxtime"
+	"ferrite/internal/sim/agents"
 	"ferrite/test/safety/internal/timeline"
 )
 

@@ -10,7 +10,7 @@ import (
 
 	"github.com/google/uuid"
 
-	"ferrite/sim/agents"
+	"ferrite/internal/sim/agents"
 	"ferrite/test/safety/internal/timeline"
 )
 

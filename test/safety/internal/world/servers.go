@@ -16,8 +16,8 @@ import (
 	"strings"
 	"time"
 
-	"ferrite/internal/ctxtime"
 	"ferrite/internal/diskimage"
+	"ferrite/internal/sched/ctxtime"
 )
 
 // This file has the image server, and the load balancer through which machines reach the conductors.

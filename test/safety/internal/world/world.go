@@ -15,11 +15,11 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"ferrite/internal/ctxtime"
-	"ferrite/sim"
-	"ferrite/sim/agents"
-	"ferrite/sim/redfish"
-	"ferrite/sim/simcloud"
+	"ferrite/internal/sched/ctxtime"
+	"ferrite/internal/sim"
+	"ferrite/internal/sim/agents"
+	"ferrite/internal/sim/redfish"
+	"ferrite/internal/sim/simcloud"
 	"ferrite/test/safety/internal/timeline"
 )
 

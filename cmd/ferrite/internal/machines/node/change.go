@@ -1,0 +1,75 @@
+// Copyright 2026 The Ferrite Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package node
+
+import (
+	"context"
+	"fmt"
+	"maps"
+	"slices"
+
+	"github.com/spf13/cobra"
+
+	"ferrite/client"
+	"ferrite/cmd/ferrite/internal/cli/batch"
+	"ferrite/cmd/ferrite/internal/cli/cmdutil"
+	"ferrite/cmd/ferrite/internal/cli/consent"
+	"ferrite/node"
+)
+
+// powerVerbs are the verbs of "node power": the target to request and the state to wait for.
+var powerVerbs = map[string]struct{ ask, want node.PowerState }{
+	"on":          {node.PowerOn, node.PowerOn},
+	"off":         {node.PowerOff, node.PowerOff},
+	"reboot":      {node.Rebooting, node.PowerOn},
+	"soft-off":    {node.SoftPowerOff, node.PowerOff},
+	"soft-reboot": {node.SoftRebooting, node.PowerOn},
+}
+
+func newPower(a *cmdutil.API) *cobra.Command {
+	m := &batch.Runner{API: a}
+	var breaksUpdate bool
+	c := &cobra.Command{
+		Use: "power on|off|reboot|soft-off|soft-reboot TARGETS...", Short: "Switch nodes",
+		Long: `Switch nodes on or off, or reboot them, and print the results. "off" and "reboot" cut the power without a shutdown.
+If you type a command that stops more than ` + fmt.Sprint(consent.Handful) + ` running machines, or whose --select finds a running one in use, it names
+them and asks first; --yes skips the question.
+
+Without --wait the command returns when the conductor has accepted the requests; a later failure shows in last_error.
+The exit code is 1 if any node failed.` + batch.JobHelp,
+		Example: "  ferrite node power on r07n09\n" +
+			"  ferrite node power off 'r[01-10]n[01-20]' --wait --yes\n" +
+			"  ferrite node power soft-reboot 'node[1,3,5-9]' --wait\n" +
+			"  ferrite node power reboot --select 'r07* state=active' --wave-size 5 --interval 5m --max-failures 0\n" +
+			"  ferrite node power reboot 'r07n[1-9]' --watch",
+		RunE: a.Run(func(c *cobra.Command, api *client.Client, args []string) error {
+			verb, names, err := m.VerbAndNodes(c, args, slices.Sorted(maps.Keys(powerVerbs)))
+			if err != nil {
+				return err
+			}
+			v := powerVerbs[verb]
+			if v.ask == node.Rebooting || v.ask == node.SoftRebooting {
+				m.Labels = map[string]string{string(v.want): "rebooted"}
+			}
+			job := client.JobRequest{Verb: "power", Target: string(v.ask)}
+			if breaksUpdate {
+				api, job.Args = api.AllowBrokenUpdate(), map[string]any{"allow_broken_update": true}
+			}
+			m.OfferJob(api, job, m.Awaited(string(v.want)))
+			return m.Run(c, "power "+verb, names, func(ctx context.Context, name string) (string, error) {
+				if err := m.Retry(ctx, v.ask == v.want, func() error { return api.SetPower(ctx, name, v.ask, 0) }); err != nil {
+					return "", cmdutil.Explain(err, a)
+				}
+				return m.Await(ctx, name, string(v.want), func(ctx context.Context) (*client.Node, error) { return waitPower(ctx, api, name, v.want) })
+			})
+		}, client.WithLook(m.Observe)),
+	}
+	cmdutil.Allow(c.Flags(), &breaksUpdate, cmdutil.Risk{
+		Word: "broken-update", Usage: "cut the power during another tool's firmware write, which can destroy the board",
+	})
+	m.BindWait(c)
+	m.BindJob(c)
+	m.BindExpected(c)
+	return c
+}

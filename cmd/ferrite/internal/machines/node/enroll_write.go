@@ -1,0 +1,89 @@
+// Copyright 2026 The Ferrite Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package node
+
+import (
+	"context"
+	"fmt"
+	"net/http"
+
+	"ferrite/client"
+	"ferrite/cmd/ferrite/internal/cli/batch"
+	"ferrite/node/enroll"
+)
+
+// changeWriter sends the requests of changes.
+type changeWriter struct {
+	api      *client.Client
+	retry    func(ctx context.Context, idempotent bool, request func() error) error
+	released map[*enroll.Change]func() error // runs the protection and the release of a change that has one, once
+}
+
+func (w *changeWriter) apply(ctx context.Context, c *enroll.Change) (end string, err error) {
+	if w.released[c] == nil {
+		err = w.run(ctx, c, c.ProtectionSteps())
+	}
+	for _, other := range c.Needs {
+		if err == nil && w.released[other]() != nil {
+			err = fmt.Errorf("it takes the name or the BMC of %s, which could not be changed", other.Name)
+		}
+	}
+	if release := w.released[c]; release != nil && err == nil {
+		err = release()
+	}
+	if err == nil {
+		err = w.run(ctx, c, c.Steps())
+	}
+	if err != nil || c.Serial == "" {
+		return "changed", err
+	}
+	note, err := w.compareNewBMC(ctx, c)
+	return "changed" + note, err
+}
+
+// stepTries is how often a step reads its node again because the node has changed in other ways.
+const stepTries = 5
+
+func (w *changeWriter) run(ctx context.Context, c *enroll.Change, steps []enroll.Step) (err error) {
+	for _, step := range steps {
+		for range stepTries {
+			if err = w.retry(ctx, true, func() error { return w.send(ctx, c, step) }); client.Status(err) != http.StatusPreconditionFailed {
+				break
+			}
+		}
+		if err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// send reads the node, and writes what the step makes of it, unless the node has changed in between.
+func (w *changeWriter) send(ctx context.Context, c *enroll.Change, step enroll.Step) error {
+	raw, etag, err := w.api.RawNodeWithETag(ctx, c.UUID)
+	if err != nil {
+		return err
+	}
+	now, err := enroll.NewStored(raw)
+	if err != nil {
+		return err
+	}
+	if c.ChangesPorts() {
+		ports, err := listObjects(ctx, w.api, "ports", "?node="+c.UUID+"&")
+		if err != nil {
+			return err
+		}
+		now.SetPorts(ports)
+	}
+	q, err := step(now)
+	switch {
+	case err != nil:
+		return batch.NotSent(err)
+	case q == nil:
+		return nil
+	case !q.ToNode:
+		etag = ""
+	}
+	return w.api.IfMatch(etag).Do(ctx, q.Method, q.Path, q.Body, nil)
+}

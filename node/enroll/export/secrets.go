@@ -1,0 +1,61 @@
+// Copyright 2026 The Ferrite Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package export
+
+import (
+	"maps"
+	"slices"
+	"strings"
+
+	"ferrite/internal/text/redact"
+	"ferrite/node"
+	"ferrite/node/enroll"
+)
+
+// Omitted is the set of the fields and members that were left out, like driver_info.ipmi_password.
+type Omitted map[string]bool
+
+// Strip removes each field or member of a node or port that holds a secret, or that the API has masked or withheld. A member goes
+// whole, because a part of it could mean something else.
+func (o Omitted) Strip(resource map[string]any) {
+	for field, value := range resource {
+		object, isObject := value.(map[string]any)
+		if isSecretMember(field, value) || !isObject && holdsSecret(value) {
+			o[field] = true
+			delete(resource, field)
+		}
+		for key, member := range object {
+			if enroll.LooksSecret(key) || holdsSecret(member) {
+				o[field+"."+key] = true
+				delete(object, key)
+			}
+		}
+	}
+}
+
+// Names returns the set in order.
+func (o Omitted) Names() []string { return slices.Sorted(maps.Keys(o)) }
+
+// isSecretMember reports whether a field is a member that was asked for by name, like extra.bios_pw, and seems to hold a secret.
+func isSecretMember(field string, value any) bool {
+	_, key, isMember := strings.Cut(field, ".")
+	return isMember && value != nil && enroll.LooksSecret(key)
+}
+
+func holdsSecret(value any) bool {
+	switch v := value.(type) {
+	case string:
+		masked := v == node.Masked || strings.Contains(v, node.Masked) && strings.Contains(v, "://")
+		return masked || strings.HasPrefix(v, "** Redacted") || redact.HasURLSecret(v)
+	case []any:
+		return slices.ContainsFunc(v, holdsSecret)
+	case map[string]any:
+		for key, member := range v {
+			if enroll.LooksSecret(key) || holdsSecret(member) {
+				return true
+			}
+		}
+	}
+	return false
+}

@@ -1,0 +1,53 @@
+// Copyright 2026 The Ferrite Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package test
+
+import (
+	"os"
+	"os/exec"
+	"regexp"
+	"strconv"
+	"strings"
+	"syscall"
+	"testing"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
+	"ferrite/internal/host/launch/launchtest"
+	"ferrite/internal/testkit/testwait"
+)
+
+func TestTheDemosAddressesOutliveItsFirstConductor(t *testing.T) {
+	if testing.Short() || os.Getenv("FERRITE_BIN") == "" {
+		t.Skip(`run by "make browser"`)
+	}
+	api := freeAddress(t)
+	cmd := exec.Command(os.Getenv("FERRITE_BIN"), "demo", "--conductors", "3", "--bmcs", "22", "--api-listen", api,
+		"--nats-listen", "127.0.0.1:0", "--sim-listen", "0.0.0.0:0", "--sim-control", "127.0.0.1:0")
+	cmd.Env = []string{"TMPDIR=" + t.TempDir()}
+	demo := launchtest.Start(t, "demo", cmd, logShown)
+	testwait.Within(t, 3*patience, "the demo is ready", func() bool { return strings.Contains(demo.String(), "Ctrl-C ends") })
+	printed := func(pattern string) string {
+		found := regexp.MustCompile(pattern).FindStringSubmatch(demo.String())
+		require.NotNil(t, found, pattern)
+		return found[1]
+	}
+	assert.NotContains(t, demo.String(), "erasing the disks", "a cluster prints no steps")
+	assert.Len(t, strings.Split(printed(`--nats-url (\S+)`), ","), 3)
+
+	p := browse(t, printed(`dashboard +(\S+)`)+"#cluster")
+	p.sees(".ownership", `^c1 · \d+ nodes?`)
+	c1, err := strconv.Atoi(printed(`  c1 .* process (\d+)`))
+	require.NoError(t, err)
+	require.NoError(t, syscall.Kill(c1, syscall.SIGKILL))
+
+	p.sees("header", "2 of 3 conductors")
+	p.until(`!/c1|no conductor/.test($(".ownership").innerText)`)
+	p.sees("#connection", "live")
+	p.screenshot("demo-takeover")
+	nodes, err := exec.Command(os.Getenv("FERRITE_BIN"), "node", "list", "--api", "http://"+api).CombinedOutput()
+	require.NoError(t, err, "%s", nodes)
+	assert.Contains(t, string(nodes), "r02n02")
+}
