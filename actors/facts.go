@@ -35,8 +35,6 @@ func (f viewpoint) facts(n *node.Node, m node.Msg) node.Facts {
 	x.BootServers = f.bootServers(n)
 	x.Unconfirmed = f.unconfirmed(n, x.Trust)
 	x.DrawsDeployments = f.has(clusterversion.DeploymentURLs)
-	x.NotesParents = f.has(clusterversion.OffWithParent)
-	x.NotesPasswords = f.has(clusterversion.BMCPasswords)
 	x.NotesCopies = f.has(clusterversion.LateCopies)
 	x.SparesUpdates = f.has(clusterversion.BrokenUpdates)
 	x.TimesErrors = f.has(clusterversion.ErrorTimes)

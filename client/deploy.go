@@ -115,7 +115,6 @@ func (c *Client) Deploy(ctx context.Context, ident string, d Deployment) (*Deplo
 }
 
 // Rebuild begins to overwrite the root disk of an instance, and keeps its other disks. It takes no Installer.
-// RootDisk needs cluster version 7: a conductor before 0.9.0 answers 400, and one in an unfinished upgrade 409.
 func (c *Client) Rebuild(ctx context.Context, ident string, d Deployment) (*Deployed, error) {
 	return c.keyed(ctx).install(ctx, extensionPath(ident, "rebuild"), d)
 }

@@ -10,7 +10,6 @@ import (
 
 	"ferrite/node"
 	"ferrite/node/inventory/wire"
-	"ferrite/persistence/clusterversion"
 )
 
 var (
@@ -31,12 +30,5 @@ func setBMCPassword(r *request, n *node.Node) error {
 		return invalid("Invalid key: wanted a label of 1 to 64 letters, digits and _.:/- that does not contain the password.")
 	}
 
-	if versions := r.s.cfg.Versions; versions != nil {
-		ctx, cancel := r.waitContext()
-		defer cancel()
-		if err := versions.Require(ctx, clusterversion.BMCPasswords); err != nil {
-			return err
-		}
-	}
 	return r.submit(n, m, http.StatusAccepted)
 }

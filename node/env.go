@@ -94,9 +94,7 @@ type Facts struct {
 	Runbook           CleaningRunbook // replaces them; known for SetProvision and during tear down
 	Disks             []any           // of the inventory; known only where the rules need them, and the node has no record of its disks
 	DrawsDeployments  bool            // the cluster's version allows DeploymentIDKey
-	NotesParents      bool            // the cluster's version allows OffWithParent
 	NotesCopies       bool            // the cluster's version allows Node.Copies
-	NotesPasswords    bool            // the cluster's version allows NewerPasswordKey
 	KeepsPasswords    bool            // the cluster's version allows KeptPasswordKey
 	SparesUpdates     bool            // the cluster's version allows Intent.SparesUpdate
 	TimesErrors       bool            // the cluster's version allows ErrorSince

@@ -63,7 +63,7 @@ type Node struct {
 	ErrorSince           uint32 `json:",omitzero"` // P13: Unix time of LastError; 0 = UpdatedAt counts; from cluster version 8 on
 	Unproven             bool   `json:",omitzero"` // S15: no login has succeeded since the node got its BMC's address; see LoggedIn
 
-	OffWithParent bool `json:",omitzero"` // P8: the machine went off with a parent, and has not run since; from cluster version 7 on
+	OffWithParent bool `json:",omitzero"` // P8: the machine went off with a parent, and has not run since
 
 	ConsoleEnabled   bool
 	ConsoleWanted    bool   // what the user asked for (N4); ConsoleEnabled is the actual state

@@ -80,7 +80,7 @@ func (n *Node) AccountRefusals(now time.Time) *Refusal {
 }
 
 // NewerPasswordKey is true in driver_internal_info once something other than enrollment has changed the BMC password of an unverified
-// node. A repeated enrollment then leaves its login alone. It is stored from cluster version 7 on.
+// node. A repeated enrollment then leaves its login alone.
 const NewerPasswordKey = "bmc_login_newer_than_file"
 
 // Asked reports whether a user's request opened the operation, rather than the conductor.

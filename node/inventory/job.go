@@ -59,7 +59,7 @@ type JobSpec struct {
 	ExpectInUse *int `json:",omitempty"` // machines in use that its creator expects to lose, for display; Counted says whether that is checked
 	OnlySeen    bool `json:",omitzero"`  // nobody has stated ExpectInUse: it counts the instances that a client has seen; from cluster version 8 on
 
-	DefaultPace bool `json:",omitzero"` // its creator has set no pace, so its work decides; from cluster version 7 on
+	DefaultPace bool `json:",omitzero"` // its creator has set no pace, so its work decides
 }
 
 // UpdatesFirmware reports whether the job has the verb JobFirmware in the API.

@@ -186,7 +186,7 @@ func (s *step) correctUnverified(m node.UpdateNode) {
 
 	n.LastError = ""
 	isNewer := !m.Enrolls && s.storedPassword(s.old) != s.storedPassword(n)
-	if isNewer && s.env.Facts.NotesPasswords {
+	if isNewer {
 		n.DriverInternalInfo = node.With(n.DriverInternalInfo, node.NewerPasswordKey, true)
 	}
 }

@@ -124,7 +124,6 @@ func TestAChildFollowsThePowerOfItsParent(t *testing.T) { // P8, P11
 // runningChild returns an active child whose parent is off without a command of Ferrite.
 func runningChild(t *testing.T) *replay {
 	r := installed(t, node.Active)
-	r.env.Facts.NotesParents = true
 	r.env.Facts.Kin = onlyParent{&node.Node{UUID: "parent", PowerState: node.PowerOff}}
 	r.n.ParentNode = "parent"
 	r.n.PowerState = node.PowerOn

@@ -38,12 +38,6 @@ type Feature struct {
 	Needs Version
 }
 
-// OffWithParent stores that a child went off with its parent. A member of 0.8.0 would drop that at its next commit.
-var OffWithParent = Feature{Name: "remembering that a child went off with its parent", Needs: V7}
-
-// BMCPasswords changes the passwords of BMCs. A member of 0.8.0 could not continue such an operation, and would log in beside it.
-var BMCPasswords = Feature{Name: "changing the password of a BMC", Needs: V7}
-
 // KeptPasswords stores a BMC's new password beyond a change that has failed. A member of 0.9.0 would leave it there after a later one.
 var KeptPasswords = Feature{Name: "keeping a BMC's unproven password", Needs: V8}
 

@@ -34,7 +34,7 @@ func (r *reading) feeders() []*node.Node {
 
 // offWith notes that the child has lost its power with a parent. It counts as having stayed off only if the parent does (P11).
 func (r *reading) offWith(parent *node.Node) {
-	r.n.OffWithParent = r.env.Facts.NotesParents
+	r.n.OffWithParent = true
 	if parent.WantedPower == node.PowerOn {
 		rememberRunning(r.n)
 	}

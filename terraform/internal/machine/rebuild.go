@@ -110,7 +110,7 @@ func (a *API) HasArguments(ctx context.Context, i *Instance, r Reinstallation) b
 }
 
 // rehearseRebuild returns the disk of the rebuild. It takes a refused RootDisk out of r if the system then stays on the
-// former disk: "smallest" may mean a data disk by now, and a cluster of 0.8.0 refuses any.
+// former disk: "smallest" may mean a data disk by now.
 func (a *API) rehearseRebuild(ctx context.Context, i *Instance, r *Reinstallation) (disk string, _ error) {
 	disk = a.usualDisk(ctx, i, *r)
 	trial := *r

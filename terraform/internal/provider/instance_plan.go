@@ -177,11 +177,6 @@ func (k instances) planRebuild(ctx context.Context, old, next *instanceModel, i 
 			"Undo the change, or set rebuild = false to erase and replace the machine.")
 		return
 	}
-	if next.RootDisk.IsNull() && !old.RootDisk.IsNull() && k.needsRootDisk(ctx, old, i) {
-		diags.AddAttributeError(path.Root("root_disk"), "The cluster would call the instance different without its root disk",
-			"Keep root_disk until the cluster has version 7.")
-		return
-	}
 
 	// The apply plans again, and Terraform refuses it if a known attribute then has another value.
 	disk := cmp.Or(k.checkRebuild(ctx, old, next, i, diags), formerDisk(old, next))
@@ -198,13 +193,6 @@ func (k instances) planRebuild(ctx context.Context, old, next *instanceModel, i 
 	if !next.IP.Equal(old.IP) {
 		next.Addresses = types.ListUnknown(types.StringType)
 	}
-}
-
-// needsRootDisk reports whether the conductor takes an instance without its root_disk for another one.
-func (k instances) needsRootDisk(ctx context.Context, m *instanceModel, i *machine.Instance) bool {
-	d := m.deployment()
-	d.RootDisk = ""
-	return m.WriteOnlyVersion.IsNull() && k.site.api.Difference(ctx, i, d) != nil
 }
 
 // warnOfDrift plans nothing, because a provider cannot see whether ignore_changes is meant to keep the machine.
