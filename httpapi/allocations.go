@@ -74,7 +74,7 @@ func (r *request) allocationOfNode(args ...string) (*inventory.Allocation, error
 	if err != nil {
 		return nil, err
 	}
-	x, ok := persistence.One[inventory.Allocation](r.s.cfg.Reader, n.AllocationUUID)
+	x, ok := persistence.One[inventory.Allocation](r.s.cfg.Store, n.AllocationUUID)
 	if !ok || !r.visible(x) {
 		return nil, refuse(node.NotFound, "Node %s has no allocation.", n.UUID)
 	}
@@ -130,7 +130,7 @@ func checkAllocation(r *request, body map[string]any, x *inventory.Allocation) e
 
 // sendAllocation dispatches a change. If the allocation has a node, the change affects that node too.
 func sendAllocation(r *request, x *inventory.Allocation, m node.Msg) (*inventory.Allocation, error) {
-	n, there := r.s.cfg.Reader.Node(x.NodeUUID)
+	n, there := r.s.cfg.Store.Node(x.NodeUUID)
 	held := there && n.AllocationUUID == x.UUID // release 0.1.0 freed nodes without ending their allocations
 	if _, gone := m.(inventory.Delete[inventory.Allocation]); gone && held {
 		_, err := r.do(x.NodeUUID, node.Deallocate{Allocation: x.UUID})
@@ -138,7 +138,7 @@ func sendAllocation(r *request, x *inventory.Allocation, m node.Msg) (*inventory
 	}
 	done, err := free(r, inventory.AllocationRules, m)
 	if gone := new(node.Error); errors.As(err, &gone) && gone.Kind == node.Stale && m.MsgName() == "DeleteAllocation" { // it got a node since
-		if now, ok := persistence.One[inventory.Allocation](r.s.cfg.Reader, x.UUID); ok && now.NodeUUID != "" {
+		if now, ok := persistence.One[inventory.Allocation](r.s.cfg.Store, x.UUID); ok && now.NodeUUID != "" {
 			return sendAllocation(r, now, m)
 		}
 	}
@@ -151,7 +151,7 @@ func sendAllocation(r *request, x *inventory.Allocation, m node.Msg) (*inventory
 // backfilled waits until an allocation has its requested node, and deletes the allocation if that fails.
 func (r *request) backfilled(x *inventory.Allocation) (*inventory.Allocation, error) {
 	for end := time.Now().Add(r.s.cfg.CommandWait); time.Now().Before(end); time.Sleep(5 * time.Millisecond) {
-		now, ok := persistence.One[inventory.Allocation](r.s.cfg.Reader, x.UUID)
+		now, ok := persistence.One[inventory.Allocation](r.s.cfg.Store, x.UUID)
 		switch {
 		case !ok:
 			return nil, refuse(node.Conflict, "Allocation %s was deleted while it was made.", x.UUID)

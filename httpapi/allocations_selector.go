@@ -9,6 +9,7 @@ import (
 	"ferrite/node"
 	"ferrite/node/inventory"
 	"ferrite/node/inventory/wire"
+	"ferrite/persistence"
 )
 
 // maxSelected bounds the nodes that a pending allocation stores. Others would have to take all of them to make it fail.
@@ -29,7 +30,7 @@ func selectForAllocation(r *request, x *inventory.Allocation) error {
 		return err
 	}
 
-	found := candidatesWhere(r.s.cfg.Reader, x.CandidateNodes, func(n *node.Node) bool {
+	found := candidatesWhere(r.s.cfg.Store, x.CandidateNodes, func(n *node.Node) bool {
 		return node.Free(n) && x.Suits(n) && finds(r.who, n) && matches(n)
 	})
 	x.Selected = append(x.Selected, found[:min(len(found), maxSelected)]...)
@@ -37,7 +38,7 @@ func selectForAllocation(r *request, x *inventory.Allocation) error {
 }
 
 // candidatesWhere returns the UUIDs of the wanted candidates in their order, or else of all wanted nodes at random.
-func candidatesWhere(reader Reader, candidates []string, wanted func(*node.Node) bool) (found []string) {
+func candidatesWhere(reader persistence.Store, candidates []string, wanted func(*node.Node) bool) (found []string) {
 	add := func(n *node.Node) bool {
 		if wanted(n) {
 			found = append(found, n.UUID)

@@ -36,26 +36,18 @@ func (s *Server) strategy() (*auth.Strategy, error) {
 	case c.Tokens != nil:
 		return auth.Keystone(c.Tokens, c.ServiceProject, c.Keys, s.signOuts(), c.Logger), nil
 	case c.HtpasswdFile != "":
-		basic := auth.BasicConfig{UsersFile: c.HtpasswdFile, RolesFile: c.RolesFile, Signer: c.Keys, Logger: c.Logger, Replica: tokenReplica{s}, Company: c.Company}
-		if c.TokenStore != nil {
-			basic.SignOuts = s.signOuts()
-			basic.Tokens = apitoken.NewRegistry(c.TokenStore, c.Lineage)
-			basic.Cluster = userfiles.Cluster{Store: c.TokenStore, Self: c.Members.Self, Peers: c.UserPeers, Keys: c.Keys}
-			basic.People = people.NewRegistry(c.TokenStore, c.Lineage)
-		}
-		return auth.Basic(basic)
+		return auth.Basic(auth.BasicConfig{
+			UsersFile: c.HtpasswdFile, RolesFile: c.RolesFile, Signer: c.Keys, Logger: c.Logger, Replica: tokenReplica{s}, Company: c.Company,
+			SignOuts: s.signOuts(), Tokens: apitoken.NewRegistry(c.Store, c.Lineage), People: people.NewRegistry(c.Store, c.Lineage),
+			Cluster: userfiles.Cluster{Store: c.Store, Self: c.Members.Self, Peers: c.UserPeers, Keys: c.Keys},
+		})
 	default:
 		return auth.None(c.PublicEndpoint, c.Hosts), nil
 	}
 }
 
-// signOuts returns nil without a store for them.
 func (s *Server) signOuts() *signouts.Registry {
-	c := &s.cfg
-	if c.TokenStore == nil {
-		return nil
-	}
-	return signouts.New(c.TokenStore, c.Lineage, func() bool { return s.has(clusterversion.SignOuts) })
+	return signouts.New(s.cfg.Store, s.cfg.Lineage, func() bool { return s.has(clusterversion.SignOuts) })
 }
 
 // admitSession refuses a session that has ended. It asks for the present, so that a sign-out holds from the next request on (A12).
@@ -98,7 +90,7 @@ func (s *Server) authenticate(r *request, public bool) error {
 	}
 	r.view.MayWrite = s.mayWrite(r.who)
 	if !readsAllFields(r.who) {
-		r.view.Redact = redactor(r.who, s.cfg.Reader)
+		r.view.Redact = redactor(r.who, s.cfg.Store)
 	}
 	return nil
 }
@@ -181,7 +173,7 @@ func (r *request) warnIfBlind() {
 		return
 	}
 	blind := false // it stays so if there are no nodes
-	r.s.cfg.Reader.Nodes(nil, func(n *node.Node) bool { blind = !r.listed(n); return blind })
+	r.s.cfg.Store.Nodes(nil, func(n *node.Node) bool { blind = !r.listed(n); return blind })
 	if !blind {
 		return
 	}

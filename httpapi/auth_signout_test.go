@@ -19,7 +19,7 @@ import (
 
 // failingLog takes no writes while it fails.
 type failingLog struct {
-	httpapi.TokenStore
+	persistence.Store
 	fails atomic.Bool
 }
 
@@ -27,7 +27,7 @@ func (l *failingLog) Commit(ctx context.Context, tx persistence.Tx) (node.Rev, e
 	if l.fails.Load() {
 		return 0, persistence.ErrNoQuorum
 	}
-	return l.TokenStore.Commit(ctx, tx)
+	return l.Store.Commit(ctx, tx)
 }
 
 // signInCluster is what the conductors of one test share.
@@ -41,10 +41,10 @@ func (c *signInCluster) Has(clusterversion.Feature) bool { return !c.upgrade.Loa
 
 // join gives a conductor the records of the first one.
 func (c *signInCluster) join(cfg *httpapi.Config) {
-	if c.log.TokenStore == nil {
-		c.log.TokenStore = cfg.Reader.(httpapi.TokenStore)
+	if c.log.Store == nil {
+		c.log.Store = cfg.Store
 	}
-	cfg.TokenStore, cfg.Versions = &c.log, c
+	cfg.Store, cfg.Versions = &c.log, c
 	cfg.Lineage = func() httpapi.Lineage {
 		return httpapi.Lineage{Cluster: map[bool]string{false: "a", true: "b"}[c.restored.Load()]}
 	}

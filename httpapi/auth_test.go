@@ -121,7 +121,7 @@ func TestNewRefusesWhatCannotBe(t *testing.T) {
 		t.Errorf("without Commands: %v", err)
 	}
 	w := newWorld(t)
-	cfg := httpapi.Config{Commands: w.owner, Reader: w.store, Hardware: hardware{}, Members: members{}, HtpasswdFile: filepath.Join(t.TempDir(), "nix")}
+	cfg := httpapi.Config{Commands: w.owner, Store: w.store, Hardware: hardware{}, Members: members{}, HtpasswdFile: filepath.Join(t.TempDir(), "nix")}
 	if _, err := httpapi.New(cfg); err == nil || !strings.Contains(err.Error(), "nix") {
 		t.Errorf("without a file: %v", err)
 	}
@@ -209,7 +209,7 @@ func TestLeave(t *testing.T) {
 // A Shutdown that overtakes Serve still ends it.
 func TestShutdownBeforeServe(t *testing.T) {
 	w := newWorld(t)
-	api, err := httpapi.New(httpapi.Config{Commands: w.owner, Reader: w.store, Hardware: hardware{}, Members: members{}})
+	api, err := httpapi.New(httpapi.Config{Commands: w.owner, Store: w.store, Hardware: hardware{}, Members: members{}})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -228,7 +228,7 @@ func TestShutdownBeforeServe(t *testing.T) {
 // A conductor whose start fails shuts its API down and closes the port, perhaps before the goroutine that serves has run.
 func TestServeAfterShutdownAcceptsAClosedListener(t *testing.T) {
 	w := newWorld(t)
-	api, err := httpapi.New(httpapi.Config{Commands: w.owner, Reader: w.store, Hardware: hardware{}, Members: members{}})
+	api, err := httpapi.New(httpapi.Config{Commands: w.owner, Store: w.store, Hardware: hardware{}, Members: members{}})
 	if err != nil {
 		t.Fatal(err)
 	}

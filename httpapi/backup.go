@@ -17,11 +17,6 @@ import (
 	"ferrite/node/inventory/wire"
 )
 
-// Backups writes a consistent copy of the store and returns its revision.
-type Backups interface {
-	Backup(w io.Writer) (node.Rev, error)
-}
-
 func backupRoutes() []route {
 	return []route{{
 		method: get, path: "/x/backup", rule: policy.Must("backup:get"), handle: strict(writeBackup), rank: node.RankBulk,
@@ -31,10 +26,6 @@ func backupRoutes() []route {
 
 // writeBackup is GET /v1/x/backup (P6). It streams the backup, which ends with a checksum so that a client can detect truncation.
 func writeBackup(r *request) error {
-	source := r.s.cfg.Backups
-	if source == nil {
-		return errNoRoute
-	}
 	if err := r.operator(); err != nil {
 		return err
 	}
@@ -53,7 +44,7 @@ func writeBackup(r *request) error {
 	r.ctx.SetBodyStream(body, -1) // the server closes it when the response ends
 	go func() {
 		w := bufio.NewWriter(feed)
-		rev, err := source.Backup(&patient{s: s, w: w, conn: conn})
+		rev, err := s.cfg.Store.Backup(&patient{s: s, w: w, conn: conn})
 		if err == nil {
 			err = w.Flush()
 		}

@@ -20,6 +20,7 @@ import (
 
 	"ferrite/httpapi"
 	"ferrite/node"
+	"ferrite/persistence"
 	"ferrite/persistence/memory"
 	"ferrite/persistence/raftstore"
 )
@@ -40,7 +41,7 @@ func (k *keys) KeyStatus(context.Context) httpapi.KeyStatus {
 }
 
 // broken is a backup that ends early.
-type broken struct{}
+type broken struct{ persistence.Store }
 
 func (broken) Backup(w io.Writer) (node.Rev, error) {
 	_, _ = w.Write(make([]byte, 1<<16))
@@ -103,7 +104,7 @@ func download(url string) error {
 // A backup holds the whole store, only operators may fetch it, and truncation is detected.
 func TestBackup(t *testing.T) { // L5
 	store := memory.New(memory.Options{})
-	with := func(c *httpapi.Config) { c.Backups, c.Secrets = store, &keys{} }
+	with := func(c *httpapi.Config) { c.Store, c.Secrets = store, &keys{} }
 	base := serveTCP(t, with)
 	code, body, err := fetch(t, "GET", base+"/v1/x/backup", "")
 	var want bytes.Buffer
@@ -113,7 +114,7 @@ func TestBackup(t *testing.T) { // L5
 	if code, _, _ := fetch(t, "GET", base+"/v1/x/backup?all=1", ""); code != http.StatusBadRequest {
 		t.Errorf("an unknown argument: %d", code)
 	}
-	base = serveTCP(t, func(c *httpapi.Config) { c.Backups = broken{} })
+	base = serveTCP(t, func(c *httpapi.Config) { c.Store = broken{c.Store} })
 	for range 500 { // the failure races with the start of the response
 		if err := download(base + "/v1/x/backup"); err == nil {
 			t.Fatal("a backup that broke off ended like a whole one")
@@ -140,9 +141,7 @@ func TestBackup(t *testing.T) { // L5
 
 // With noauth, only the conductor's own machine may have a backup or touch the key.
 func TestOperatorsOnly(t *testing.T) {
-	w := newWorld(t, func(c *httpapi.Config) {
-		c.Backups, c.Secrets = memory.New(memory.Options{}), &keys{}
-	})
+	w := newWorld(t, func(c *httpapi.Config) { c.Secrets = &keys{} })
 	for _, q := range [][2]string{{"GET", "/v1/x/backup"}, {"GET", "/v1/x/secrets"}, {"POST", "/v1/x/secrets/rotate"}} {
 		// The world's connections have no TCP address: they are not from this machine as far as the server can tell.
 		if a := w.want(http.StatusForbidden, q[0], q[1], ""); !strings.Contains(a.text, "the conductor's own machine") {
@@ -150,7 +149,7 @@ func TestOperatorsOnly(t *testing.T) {
 		}
 	}
 	w = newWorld(t)
-	for _, q := range [][2]string{{"GET", "/v1/x/backup"}, {"GET", "/v1/x/secrets"}, {"POST", "/v1/x/secrets/rotate"}} {
+	for _, q := range [][2]string{{"GET", "/v1/x/secrets"}, {"POST", "/v1/x/secrets/rotate"}} {
 		w.want(http.StatusNotFound, q[0], q[1], "")
 	}
 }

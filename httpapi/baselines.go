@@ -176,7 +176,7 @@ func (s *Server) firmwareWorkOf(spec inventory.JobSpec, body string) firmwareWor
 }
 
 func (s *Server) baselineCreator(who policy.Principal, wait waiter) baselinejob.Creator {
-	return baselinejob.Creator{Source: s.cfg.Baselines, Who: who, Find: s.cfg.Reader.Node, Await: func() error { return awaitDrift(s.cfg.Baselines, wait) }}
+	return baselinejob.Creator{Source: s.cfg.Baselines, Who: who, Find: s.cfg.Store.Node, Await: func() error { return awaitDrift(s.cfg.Baselines, wait) }}
 }
 
 // waiter gives up a request's place among those that are served, and returns its deadline.

@@ -21,7 +21,7 @@ import (
 )
 
 func TestProjectsLearnNothingOfBaselines(t *testing.T) { // A2
-	c := newCloud(t, func(c *httpapi.Config) { c.Baselines = drift.New(c.Reader.(persistence.Store)) })
+	c := newCloud(t, func(c *httpapi.Config) { c.Baselines = drift.New(c.Store) })
 	const body = `{"name":"a","selector":"*","bios":{"A":"1"}}`
 	admin, tenant := c.as(sysAdmin), c.as("admin@blue")
 	c.want(201, "POST", "/v1/x/baselines", body, admin)
@@ -38,7 +38,7 @@ func TestProjectsLearnNothingOfBaselines(t *testing.T) { // A2
 
 func TestAWatchByDriftFollowsSettingsAndEndsWhenABaselineChanges(t *testing.T) {
 	var store persistence.Store
-	w := newWorld(t, func(c *httpapi.Config) { store = c.Reader.(persistence.Store); c.Baselines = drift.New(store) })
+	w := newWorld(t, func(c *httpapi.Config) { store = c.Store; c.Baselines = drift.New(store) })
 	const id = "7d0c9a3e-5b1f-4c62-9e84-2a6f0b3d1c57"
 	setting := func(value string) {
 		key := persistence.Key{Kind: persistence.KindNode, ID: id}
@@ -82,7 +82,7 @@ func (c comparing) Await(ctx context.Context) error {
 }
 
 func TestRequestsForDriftWaitWithADeadline(t *testing.T) {
-	w := newWorld(t, func(c *httpapi.Config) { c.Baselines = comparing{drift.New(c.Reader.(persistence.Store))} })
+	w := newWorld(t, func(c *httpapi.Config) { c.Baselines = comparing{drift.New(c.Store)} })
 	w.want(201, "POST", "/v1/x/baselines", `{"name":"a","selector":"*","bios":{"A":"1"}}`)
 	w.want(200, "GET", "/v1/x/fleet?selector=baseline%3Da", "")
 	for _, path := range []string{"drift", "fleet?selector=drift%3Dequal", "watch?selector=drift%3Dequal"} {

@@ -34,7 +34,7 @@ func ofNode[T any](k *resource[T], since int) []route {
 // within narrows a listing to one node's resources without a full scan.
 func within[T any](r *request, l *listing[T], n *node.Node) {
 	l.narrow(func(after *T, fn func(*T) bool) {
-		for _, x := range persistence.Of[T](r.s.cfg.Reader, n.UUID) {
+		for _, x := range persistence.Of[T](r.s.cfg.Store, n.UUID) {
 			if (after == nil || l.older(x, after) > 0) && !fn(x) {
 				return
 			}
@@ -45,7 +45,7 @@ func within[T any](r *request, l *listing[T], n *node.Node) {
 // placed narrows a listing by a filter on the resources' nodes; ok = the query argument is such a filter.
 func placed[T any](r *request, l *listing[T], nodeOf func(*T) string, key, value string) (ok bool, err error) {
 	owner := func(x *T) *node.Node {
-		if n, ok := r.s.cfg.Reader.Node(nodeOf(x)); ok {
+		if n, ok := r.s.cfg.Store.Node(nodeOf(x)); ok {
 			return n
 		}
 		return &node.Node{}

@@ -8,7 +8,6 @@ import (
 	"fmt"
 	"log/slog"
 	"testing"
-	"time"
 
 	"github.com/valyala/fasthttp"
 
@@ -17,16 +16,18 @@ import (
 	"ferrite/internal/openstack/keystone/keystonetest"
 	"ferrite/node"
 	"ferrite/persistence"
+	"ferrite/persistence/memory"
 )
 
-// shelf is a Reader over slices: it measures the cost of a list without the store.
-type shelf struct {
+// sliceStore is an empty store with nodes in a slice: it measures the cost of a list without that of the store.
+type sliceStore struct {
+	persistence.Store
 	nodes  []*node.Node
 	byUUID map[string]*node.Node
 }
 
-func newShelf(n int) *shelf {
-	s := &shelf{byUUID: map[string]*node.Node{}}
+func newSliceStore(n int) *sliceStore {
+	s := &sliceStore{Store: memory.New(memory.Options{}), byUUID: map[string]*node.Node{}}
 	for i := range n {
 		in := map[string]string{}
 		for _, k := range node.InterfaceKinds {
@@ -45,19 +46,9 @@ func newShelf(n int) *shelf {
 	return s
 }
 
-func (s *shelf) Node(id string) (*node.Node, bool) { n, ok := s.byUUID[id]; return n, ok }
+func (s *sliceStore) Node(id string) (*node.Node, bool) { n, ok := s.byUUID[id]; return n, ok }
 
-func (s *shelf) Get(persistence.Key) (persistence.Record, bool) { return persistence.Record{}, false }
-
-func (s *shelf) Holder(string) (persistence.Key, bool)                        { return persistence.Key{}, false }
-func (s *shelf) Owned(persistence.Kind, string) []persistence.Record          { return nil }
-func (s *shelf) ReadIndex(context.Context) (node.Rev, error)                  { return 1, nil }
-func (s *shelf) LeaderContact() time.Time                                     { return time.Now() }
-func (s *shelf) Scan(persistence.Kind, string, func(persistence.Record) bool) {}
-func (s *shelf) List(persistence.Kind, persistence.Record, func(persistence.Record) bool) {
-}
-
-func (s *shelf) Nodes(after *node.Node, fn func(*node.Node) bool) {
+func (s *sliceStore) Nodes(after *node.Node, fn func(*node.Node) bool) {
 	start := 0
 	if after != nil {
 		start = int(after.Created)
@@ -93,7 +84,7 @@ func benchmarkRequestOf(b *testing.B, user string, nodes int, method, uri, body 
 	}
 
 	discard := slog.New(slog.DiscardHandler)
-	api, err := httpapi.New(httpapi.Config{Commands: yes{}, Reader: newShelf(nodes), Hardware: hardware{}, Members: members{}, Logger: discard, Audit: discard, Tokens: tokens})
+	api, err := httpapi.New(httpapi.Config{Commands: yes{}, Store: newSliceStore(nodes), Hardware: hardware{}, Members: members{}, Logger: discard, Audit: discard, Tokens: tokens})
 	if err != nil {
 		b.Fatal(err)
 	}
@@ -149,7 +140,7 @@ func BenchmarkPatch(b *testing.B) {
 func TestListAllocations(t *testing.T) {
 	measure := func(nodes int) float64 {
 		discard := slog.New(slog.DiscardHandler)
-		api, err := httpapi.New(httpapi.Config{Commands: yes{}, Reader: newShelf(nodes), Hardware: hardware{}, Members: members{}, Logger: discard, Audit: discard})
+		api, err := httpapi.New(httpapi.Config{Commands: yes{}, Store: newSliceStore(nodes), Hardware: hardware{}, Members: members{}, Logger: discard, Audit: discard})
 		if err != nil {
 			t.Fatal(err)
 		}

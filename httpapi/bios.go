@@ -26,7 +26,7 @@ func biosRoutes() []route {
 
 // bios returns a node's BIOS settings, which are empty until a step has read them.
 func (r *request) bios(n *node.Node) []wire.BIOSSetting {
-	x, ok := persistence.One[inventory.BIOS](r.s.cfg.Reader, n.UUID)
+	x, ok := persistence.One[inventory.BIOS](r.s.cfg.Store, n.UUID)
 	if !ok {
 		return nil
 	}

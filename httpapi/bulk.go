@@ -27,7 +27,7 @@ import (
 
 // Jobs stores bulk jobs; bulk.Jobs implements it and documents the methods.
 type Jobs interface {
-	Create(ctx context.Context, job *inventory.Job, body string, targets []inventory.JobTarget) error
+	CreateOnce(ctx context.Context, job *inventory.Job, body string, targets []inventory.JobTarget, receipt *node.Receipt) error
 	Cancel(ctx context.Context, id, reason string) (*inventory.Job, error)
 	Get(id string) (*inventory.Job, bool)
 	List() []*inventory.Job
@@ -200,7 +200,7 @@ func (r *request) startJob(job *inventory.Job, body string, targets []inventory.
 	if err != nil {
 		return err
 	}
-	body, err = namedimages.Catalog{Store: r.s.cfg.NamedImages}.Pin(body)
+	body, err = namedimages.Catalog{Store: r.s.cfg.Store}.Pin(body)
 	f, wanted := forecast{r: r, spec: job.Spec, body: body}, hardware.UpdateOf(job.Spec, body)
 	if wanted.Version() != "" {
 		job.Spec.WantVersion()
@@ -232,10 +232,10 @@ func (r *request) storeJob(job *inventory.Job, body string, targets []inventory.
 	defer cancel()
 
 	if r.key == nil {
-		return r.s.cfg.Jobs.Create(ctx, job, body, targets)
+		return r.s.cfg.Jobs.CreateOnce(ctx, job, body, targets, nil)
 	}
 	receipt := r.key.Receipt(receipts.Answer{Location: "/v1/x/bulk/" + job.UUID, Created: job.UUID})
-	return r.s.cfg.Receipts.CreateJob(ctx, job, body, targets, receipt)
+	return r.s.cfg.Jobs.CreateOnce(ctx, job, body, targets, receipt)
 }
 
 // cancelJob is POST /v1/x/bulk/{job}/cancel.

@@ -44,7 +44,7 @@ func (r *request) arrange(spec *inventory.JobSpec, targets []inventory.JobTarget
 	p, drivers := pace.For(spec.Verb, spec.Target), r.s.cfg.Hardware.Drivers()
 	var nodes []*node.Node
 	for i, t := range targets {
-		n, found := r.s.cfg.Reader.Node(t.UUID)
+		n, found := r.s.cfg.Store.Node(t.UUID)
 		if !found {
 			continue
 		}

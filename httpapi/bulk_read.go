@@ -95,7 +95,7 @@ func listJobNodes(r *request) error {
 
 // jobError redacts the error of an operation like the last_error that it quotes.
 func (r *request) jobError(x inventory.JobResult) string {
-	if f := redactedFields["last_error"]; x.Status == 0 && x.Error != "" && !f.rule.Allows(r.who, nodeTarget(r.s.cfg.Reader, x.UUID)) {
+	if f := redactedFields["last_error"]; x.Status == 0 && x.Error != "" && !f.rule.Allows(r.who, nodeTarget(r.s.cfg.Store, x.UUID)) {
 		return strings.Trim(f.text, `"`)
 	}
 	return x.Error

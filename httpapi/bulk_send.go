@@ -192,7 +192,7 @@ func (s *Server) SendJobRequest(ctx context.Context, job *inventory.Job, body st
 // of the request is what changed the node, the ticket is used and the runner cannot record this refusal (J1).
 func (r *request) handleIfSelected(spec inventory.JobSpec, body string, target inventory.JobTarget) (int, error) {
 	if spec.ExpectInUse != nil {
-		if n, ok := r.s.cfg.Reader.Node(target.UUID); ok {
+		if n, ok := r.s.cfg.Store.Node(target.UUID); ok {
 			if err := target.CheckChildren(forecast{r: r, spec: spec, body: body}.childrenInUse(n)); err != nil {
 				return 0, err
 			}

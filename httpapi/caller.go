@@ -16,8 +16,8 @@ import (
 func (s *Server) newSite() *ops.Site {
 	c := &s.cfg
 	return &ops.Site{
-		Commands: c.Commands, Reader: c.Reader, Hardware: c.Hardware, Drives: c.Drives, Preflight: c.Preflight,
-		Images: namedimages.Catalog{Store: c.NamedImages}, Quota: s.quota, Served: c.Members.Served, AutoCleans: c.AutoCleans,
+		Commands: c.Commands, Reader: c.Store, Hardware: c.Hardware, Drives: c.Store, Preflight: c.Preflight,
+		Images: namedimages.Catalog{Store: c.Store}, Quota: s.quota, Served: c.Members.Served, AutoCleans: c.AutoCleans,
 		URLHosts: c.Guards.URLHosts, OwnAddresses: c.Guards.OwnAddresses, CommandWait: c.CommandWait, FailFlows: c.FailFlows,
 	}
 }

@@ -24,7 +24,7 @@ func withSponsor(cfg *httpapi.Config) {
 	view := cluster.NewView(1, []cluster.Member{{Name: "c1", Gossip: "127.0.0.1:7946"}})
 	cfg.Joins = &join.Sponsor{
 		Name:     "c1",
-		Store:    cfg.Reader.(persistence.Store),
+		Store:    cfg.Store,
 		TLS:      &tls.Config{Certificates: []tls.Certificate{{Certificate: [][]byte{{1}}}}},
 		View:     func() *cluster.View { return view },
 		Keys:     func() [][]byte { return [][]byte{make([]byte, 32)} },

@@ -62,7 +62,7 @@ func (c *company) conductor(changes ...func(*httpapi.Config)) *world {
 }
 
 // sharesPeople gives another conductor the records of persons that this one has.
-func (w *world) sharesPeople(cfg *httpapi.Config) { cfg.TokenStore = w.store }
+func (w *world) sharesPeople(cfg *httpapi.Config) { cfg.Store = w.store }
 
 func cookieOf(a answer, name string) string {
 	for _, c := range a.Cookies() {

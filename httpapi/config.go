@@ -15,7 +15,6 @@ import (
 	"ferrite/bmc"
 	"ferrite/deploy/agent"
 	"ferrite/deploy/preflight"
-	"ferrite/httpapi/internal/ops/namedimages"
 	"ferrite/httpapi/policy"
 	"ferrite/httpapi/sso"
 	"ferrite/internal/config"
@@ -31,23 +30,6 @@ import (
 // Commands hands a change to the node's owner. The reply is the one named beside the message; errors are *node.Error.
 type Commands interface {
 	Do(ctx context.Context, nodeUUID string, meta node.Meta, m node.Msg) (any, error)
-}
-
-// Reader is what the API reads of persistence.Store.
-type Reader interface {
-	persistence.Reader
-	Node(uuid string) (*node.Node, bool)
-	Holder(uniq string) (persistence.Key, bool)
-	Nodes(after *node.Node, fn func(*node.Node) bool)
-	Scan(k persistence.Kind, prefix string, fn func(persistence.Record) bool)
-	ReadIndex(ctx context.Context) (node.Rev, error)
-	LeaderContact() time.Time
-}
-
-// Drives keeps config drives outside their nodes' records (L7).
-type Drives interface {
-	persistence.LargeReader
-	persistence.Stasher
 }
 
 // Resources changes the resources that belong to no node.
@@ -100,14 +82,13 @@ type Health interface {
 	Ails() string
 }
 
-// Config configures a Server. Commands, Reader, Hardware and Members are required; the rest may be zero.
+// Config configures a Server. Commands, Store, Hardware and Members are required; the rest may be zero.
 type Config struct {
 	Commands  Commands
-	Reader    Reader
+	Store     persistence.Store // the local replica, and the records that the API keeps itself
 	Hardware  Hardware
 	Members   Members
 	Resources Resources // nil = there are only nodes and their ports
-	Drives    Drives    // nil = config drives go to the owner inline
 	Health    Health    // nil = always ready
 	// Waits returns why a starting conductor cannot serve a request yet; reads = the local replica can answer the request. Until it returns
 	// nil, the server does not touch the components that the request needs. A nil Waits means that all are ready.
@@ -119,13 +100,7 @@ type Config struct {
 
 	// Versions is asked by the routes of a feature that needs a cluster version above the floor.
 	Versions Versions
-	Receipts *Receipts // nil = idempotency keys are ignored
 
-	// Usage tells what the projects keep in Reader's store; nil = that is not bounded.
-	Usage persistence.UsageReader
-
-	// Changes is the change log of Reader's store; nil = no watch, no long polling and no indexes.
-	Changes persistence.ChangeLog
 	// Placement changes whenever Members.OwnerOf may answer differently for an unchanged node; nil = encoded nodes are not cached.
 	Placement func() uint64
 
@@ -139,7 +114,6 @@ type Config struct {
 
 	Notifications Notifications // GET /v1/x/notifications; nil = 404
 	Jobs          Jobs          // below /v1/x/bulk; nil = 404
-	Backups       Backups       // GET /v1/x/backup; nil = 404
 	Compactor     Compactor     // POST /v1/x/compact; nil = 404
 	Doubts        Doubts        // /v1/x/doubt; nil = 404
 	Teardowns     TeardownLimit // /v1/x/teardown-limit; nil = 404
@@ -165,10 +139,9 @@ type Config struct {
 
 	Preflight *preflight.Checker // asks other servers about the files of a request; nil = none is asked
 
-	Baselines   Baselines                         // below /v1/x/baselines; nil = 404
-	Problems    Problems                          // below /v1/x/problems; nil = 404
-	NamedImages namedimages.Store                 // below /v1/x/images; nil = 404
-	CacheState  func(url, checksum string) string // of an image on this conductor; needed with NamedImages
+	Baselines  Baselines                         // below /v1/x/baselines; nil = 404
+	Problems   Problems                          // below /v1/x/problems; nil = 404
+	CacheState func(url, checksum string) string // of a named image on this conductor; needed to list them
 
 	Dashboard Files    // below /ui; nil = 404
 	Hosts     []string // further names by which browsers may reach a loopback API without users
@@ -195,9 +168,8 @@ type Config struct {
 	// Tokens authenticates callers by Keystone instead of http_basic; nil = it does not. Shutdown closes it.
 	Tokens *keystone.Validator
 
-	TokenStore TokenStore     // keeps the sign-outs, and the API tokens of http_basic; nil = there are none
-	Lineage    func() Lineage // of that store; needed with it
-	Company    sso.Settings   // the company sign-in of http_basic; it needs TokenStore
+	Lineage func() Lineage // of Store, for sessions and API tokens; nil = it never changes
+	Company sso.Settings   // the company sign-in of http_basic
 
 	// UserPeers lists the conductors whose users and roles are compared; nil = this one is alone.
 	UserPeers func() []UserPeer
@@ -240,6 +212,9 @@ type Config struct {
 func (c Config) withDefaults() Config {
 	if c.UserPeers == nil {
 		c.UserPeers = func() []UserPeer { return nil }
+	}
+	if c.Lineage == nil {
+		c.Lineage = func() Lineage { return Lineage{} }
 	}
 	if c.Keys == nil {
 		keys := [][]byte{[]byte(rand.Text())}

@@ -56,7 +56,7 @@ func (r *request) reauthorizer(n *node.Node) func() *wire.Refusal {
 	s, addr, base, had := r.s, r.ctx.RemoteAddr(), r.base, r.attachment(n)
 	who, isAPIToken, supervise := r.who, r.via.Token != "", s.auth.Supervise(r.via, r.session, r.who)
 	return func() *wire.Refusal {
-		now, ok := s.cfg.Reader.Node(n.UUID)
+		now, ok := s.cfg.Store.Node(n.UUID)
 		if !ok || now.Created != n.Created {
 			return &wire.Refusal{Status: http.StatusNotFound, Text: "Node " + n.UUID + " was deleted."}
 		}

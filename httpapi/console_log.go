@@ -118,7 +118,7 @@ func listConsoles(ctx context.Context, r *request) error {
 		}
 	}
 	var nodes []*node.Node
-	r.s.cfg.Reader.Nodes(nil, func(n *node.Node) bool {
+	r.s.cfg.Store.Nodes(nil, func(n *node.Node) bool {
 		hasOutput := (n.ConsoleEnabled || !q.Since.IsZero()) && r.s.cfg.HasSerialLine(n)
 		readable := hasOutput && finds(r.who, n) && r.route.rule.Allows(r.who, targetOf(n))
 		if readable && selected(n) {

@@ -57,12 +57,7 @@ func deployRoutes() []route {
 }
 
 func withCatalog(handle func(*request, namedimages.Catalog) error) func(*request) error {
-	return func(r *request) error {
-		if r.s.cfg.NamedImages == nil {
-			return errNoRoute
-		}
-		return handle(r, namedimages.Catalog{Store: r.s.cfg.NamedImages})
-	}
+	return func(r *request) error { return handle(r, r.s.site.Images) }
 }
 
 type imageList struct {

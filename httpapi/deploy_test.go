@@ -18,6 +18,7 @@ import (
 	"ferrite/internal/testkit/slow"
 	"ferrite/node"
 	"ferrite/persistence"
+	"ferrite/persistence/fact"
 )
 
 const sharedDeploy = "/v1/x/nodes/shared/deploy"
@@ -25,7 +26,7 @@ const sharedDeploy = "/v1/x/nodes/shared/deploy"
 // newImageCloud has the image "os", and the node "shared" is ready for it.
 func newImageCloud(t *testing.T, changes ...func(*httpapi.Config)) *cloud {
 	c := newCloud(t, func(c *httpapi.Config) {
-		c.NamedImages, c.CacheState = c.Reader.(persistence.Store), func(string, string) string { return "off" }
+		c.CacheState = func(string, string) string { return "off" }
 		for _, change := range changes {
 			change(c)
 		}
@@ -105,7 +106,7 @@ type stallingCatalog struct {
 }
 
 func (s *stallingCatalog) Get(k persistence.Key) (persistence.Record, bool) {
-	if s.armed.Swap(false) {
+	if k == fact.Images.Key() && s.armed.Swap(false) {
 		close(s.reached)
 		<-s.resume
 	}
@@ -115,7 +116,7 @@ func (s *stallingCatalog) Get(k persistence.Key) (persistence.Record, bool) {
 // stalledDeployment has a deployment of "shared" in its checks. After resume it is refused, because its image does not exist.
 func stalledDeployment(t *testing.T, change func(*httpapi.Config)) (c *cloud, resume func()) {
 	catalog := &stallingCatalog{reached: make(chan struct{}), resume: make(chan struct{})}
-	c = newImageCloud(t, change, func(c *httpapi.Config) { catalog.Store, c.NamedImages = c.Reader.(persistence.Store), catalog })
+	c = newImageCloud(t, change, func(c *httpapi.Config) { catalog.Store, c.Store = c.Store, catalog })
 	catalog.armed.Store(true)
 	admin := c.as(sysAdmin)
 	var first sync.WaitGroup

@@ -6,7 +6,7 @@
 //
 // # Usage
 //
-//	s := httpapi.New(httpapi.Config{Commands: fleet, Reader: store, Hardware: drivers, Members: view})
+//	s := httpapi.New(httpapi.Config{Commands: fleet, Store: store, Hardware: drivers, Members: view})
 //	go s.Serve(listener)
 //	...
 //	err := s.Shutdown(ctx)

@@ -82,7 +82,7 @@ func showDoubt(r *request) error {
 	}
 	s := r.s.cfg.Doubts.Status()
 	s.Held.Nodes, s.Suspect.Nodes = []DoubtNode{}, []DoubtNode{}
-	r.s.cfg.Reader.Nodes(nil, func(n *node.Node) bool {
+	r.s.cfg.Store.Nodes(nil, func(n *node.Node) bool {
 		if n.Suspect {
 			s.Suspect.add(n, cmp.Or(n.HoldReason(node.HoldSuspect), n.MaintenanceReason))
 		} else if n.Check.Held {

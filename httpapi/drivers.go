@@ -181,7 +181,7 @@ func showConductor(r *request) error {
 // listShards counts nodes by shard, the largest first; nodes without one are in "None".
 func listShards(r *request) error {
 	counts := map[string]int{}
-	r.s.cfg.Reader.Nodes(nil, func(n *node.Node) bool {
+	r.s.cfg.Store.Nodes(nil, func(n *node.Node) bool {
 		counts[n.Shard]++
 		return true
 	})

@@ -17,7 +17,7 @@ import (
 // withEditedDrive returns the node with the content of its stored config drive, if a PATCH changes a part of that drive.
 func (r *request) withEditedDrive(n *node.Node, ops []wire.Op) (*node.Node, error) {
 	ref, stored := n.StoredDrive()
-	if !stored || r.s.cfg.Drives == nil {
+	if !stored {
 		return n, nil
 	}
 	first := slices.IndexFunc(ops, func(op wire.Op) bool {
@@ -30,7 +30,7 @@ func (r *request) withEditedDrive(n *node.Node, ops []wire.Op) (*node.Node, erro
 		return nil, invalid("Couldn't apply patch '%s %s'. Reason: the config drive has more than %d MiB: give a whole new one with the next deployment or rebuild",
 			ops[first].Op, ops[first].Path, node.MaxEditableDrive>>20)
 	}
-	drive, err := r.s.cfg.Drives.Large(ref)
+	drive, err := r.s.cfg.Store.Large(ref)
 	if errors.Is(err, persistence.ErrLargeGone) {
 		return nil, refuse(node.Stale, "The config drive of node %s changed while the request was made. Try again.", n.UUID)
 	}
@@ -49,10 +49,10 @@ func (r *request) keepEqualDrive(n, want *node.Node) *node.Node {
 	ref, stored := n.StoredDrive()
 	_, kept := want.StoredDrive()
 	given := want.InstanceInfo["configdrive"]
-	if !stored || kept || given == nil || ref.Size > node.MaxEditableDrive || r.s.cfg.Drives == nil {
+	if !stored || kept || given == nil || ref.Size > node.MaxEditableDrive {
 		return want
 	}
-	if drive, err := r.s.cfg.Drives.Large(ref); err != nil || !reflect.DeepEqual(drive, given) {
+	if drive, err := r.s.cfg.Store.Large(ref); err != nil || !reflect.DeepEqual(drive, given) {
 		return want
 	}
 	return want.WithDrive(ref)

@@ -68,18 +68,18 @@ func TestPatchKeepsOrEditsAStoredDrive(t *testing.T) {
 
 // countedDrives counts the drives that are stashed.
 type countedDrives struct {
-	httpapi.Drives
+	persistence.Store
 	stashed atomic.Int32
 }
 
 func (d *countedDrives) Stash(ctx context.Context, v any) (node.Large, func(), error) {
 	d.stashed.Add(1)
-	return d.Drives.Stash(ctx, v)
+	return d.Store.Stash(ctx, v)
 }
 
 // driveWorld has an available node n.
 func driveWorld(t *testing.T, drives *countedDrives, change ...func(*httpapi.Config)) *world {
-	w := newWorld(t, append(change, func(c *httpapi.Config) { drives.Drives, c.Drives = c.Drives, drives })...)
+	w := newWorld(t, append(change, func(c *httpapi.Config) { drives.Store, c.Store = c.Store, drives })...)
 	w.minor = "1.10"
 	w.want(http.StatusCreated, http.MethodPost, "/v1/nodes", `{"name":"n","driver":"fake-hardware"}`)
 	w.minor = "1.115"

@@ -133,9 +133,9 @@ func (r *request) planEnrollment() (plan wire.Plan, err error) {
 	}
 	var nodes []*node.Node
 	macs := map[string][]string{}
-	r.s.cfg.Reader.Nodes(nil, func(n *node.Node) bool {
+	r.s.cfg.Store.Nodes(nil, func(n *node.Node) bool {
 		nodes = append(nodes, n)
-		macs[n.UUID] = persistence.PortAddresses(r.s.cfg.Reader, n.UUID)
+		macs[n.UUID] = persistence.PortAddresses(r.s.cfg.Store, n.UUID)
 		return true
 	})
 	if plan, err = r.s.cfg.Planner(q, nodes, macs, r.drivers()); err != nil {

@@ -86,7 +86,7 @@ func (k *resource[T]) checkNew(r *request, body map[string]any) error {
 	if err := cmp.Or(wire.CheckNewPort(body, port), wire.CheckLink(port, r.minor()), r.guardMAC(port, m), r.guardSwitchPort(port, m)); err != nil {
 		return err
 	}
-	if _, taken := r.s.cfg.Reader.Holder("mac/" + port.Address); taken {
+	if _, taken := r.s.cfg.Store.Holder("mac/" + port.Address); taken {
 		return refuse(node.Exists, "A port with MAC address %s already exists.", port.Address)
 	}
 	return nil

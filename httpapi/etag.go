@@ -102,7 +102,7 @@ func (s *Server) answerConditional(r *request) error {
 // up. Each run authenticates and confirms the replica like a new request.
 func (s *Server) longPoll(r *request) error {
 	seconds := watch.PreferredWait(r.ctx.Request.Header.PeekAll("Prefer"))
-	if seconds == 0 || s.cfg.Changes == nil || r.validator.once || r.route == nil || r.route.local {
+	if seconds == 0 || r.validator.once || r.route == nil || r.route.local {
 		return nil
 	}
 	r.header("Preference-Applied", "wait="+strconv.Itoa(seconds))

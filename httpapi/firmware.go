@@ -33,7 +33,7 @@ func firmwareRoutes() []route {
 // listFirmware shows the versions that verification and firmware steps have reported. It does not ask the BMC.
 func listFirmware(r *request, n *node.Node) error {
 	var components []inventory.FirmwareComponent
-	if x, ok := persistence.One[inventory.Firmware](r.s.cfg.Reader, n.UUID); ok {
+	if x, ok := persistence.One[inventory.Firmware](r.s.cfg.Store, n.UUID); ok {
 		components = x.Components
 	}
 	l := listing[inventory.FirmwareComponent]{table: wire.FirmwareComponents, envelope: "firmware", since: 86}
@@ -70,7 +70,7 @@ func showFleetFirmware(r *request) error {
 		}
 		return r.s.updates.Reason(n, now, anyUpdate.refusal)
 	}
-	r.s.cfg.Reader.Nodes(nil, func(n *node.Node) bool {
+	r.s.cfg.Store.Nodes(nil, func(n *node.Node) bool {
 		if t := targetOf(n); finds(r.who, n) && getFirmware.Allows(r.who, t) && matches(n) { // A2
 			census.Add(n, getInventory.Allows(r.who, t))
 		}

@@ -18,7 +18,7 @@ import (
 
 func TestTheFleetsFirmwareHasAllComponentsOnRequest(t *testing.T) {
 	var store persistence.Store
-	w := newWorld(t, func(c *httpapi.Config) { store = c.Reader.(persistence.Store) })
+	w := newWorld(t, func(c *httpapi.Config) { store = c.Store })
 	key := persistence.Key{Kind: persistence.KindNode, ID: "7d0c9a3e-5b1f-4c62-9e84-2a6f0b3d1c57"}
 	f := &inventory.Firmware{UUID: key.ID}
 	f.SetInventory(node.FirmwareInventory{Components: []node.Component{{Name: "bios", Version: "b1"}, {Name: "gpu", Version: "g1"}}}, time.Now())

@@ -54,7 +54,7 @@ func showFleet(r *request) error {
 	}
 	rev, placement := r.tellRevision(), r.s.placement()
 	nodes, unchanged := r.taggedNodes(rev, fields, func() (nodes []*node.Node) {
-		r.s.cfg.Reader.Nodes(nil, func(n *node.Node) bool {
+		r.s.cfg.Store.Nodes(nil, func(n *node.Node) bool {
 			if keepsAll(keep, n) {
 				nodes = append(nodes, n)
 			}
@@ -123,7 +123,7 @@ func (r *request) fleetFilters() (keep []func(*node.Node) bool, _ error) {
 		}
 	}
 	if !listNode.AllowsAll(r.who) { // A2
-		keep = append(keep, readableBy[node.Node](r.who, listNode, r.s.cfg.Reader))
+		keep = append(keep, readableBy[node.Node](r.who, listNode, r.s.cfg.Store))
 	}
 	return keep, nil
 }

@@ -62,7 +62,7 @@ func (f forecast) plan(targets []inventory.JobTarget) (*loss.Plan, error) {
 		return nil, err
 	}
 	f.maintenance = f.maintenanceOf(targets)
-	f.imageURLs = imageURLs(f.r.s.cfg.NamedImages)
+	f.imageURLs = imageURLs(f.r.s.cfg.Store)
 	writes := f.findWrites(targets)
 
 	var family loss.Family
@@ -108,7 +108,7 @@ func (f forecast) plan(targets []inventory.JobTarget) (*loss.Plan, error) {
 
 // find returns a node that the caller may see; nil = there is none.
 func (f forecast) find(uuid string) *node.Node {
-	if n, ok := f.r.s.cfg.Reader.Node(uuid); ok && f.r.sees(n) {
+	if n, ok := f.r.s.cfg.Store.Node(uuid); ok && f.r.sees(n) {
 		return n
 	}
 	return nil

@@ -21,7 +21,7 @@ func (f forecast) children(n *node.Node, l loss.Loss) (visible []*node.Node, hid
 
 func (f forecast) childrenOf(parent *node.Node) (children []*node.Node) {
 	for _, id := range f.r.s.cfg.Children(parent.UUID) {
-		if child, ok := f.r.s.cfg.Reader.Node(id); ok && child.ParentNode == parent.UUID {
+		if child, ok := f.r.s.cfg.Store.Node(id); ok && child.ParentNode == parent.UUID {
 			children = append(children, child)
 		}
 	}

@@ -48,7 +48,7 @@ func (f forecast) reservation(n *node.Node) []loss.Notice {
 	}
 
 	holder := "for instance " + n.InstanceUUID
-	if allocation, found := persistence.One[inventory.Allocation](f.r.s.cfg.Reader, n.AllocationUUID); found {
+	if allocation, found := persistence.One[inventory.Allocation](f.r.s.cfg.Store, n.AllocationUUID); found {
 		holder = "by allocation " + allocation.UUID
 		if allocation.Name != "" && policy.Must("allocation:get").Allows(f.r.who, policy.Target{Owner: allocation.PlacedOwner}) {
 			holder = "as " + allocation.Name

@@ -23,7 +23,7 @@ func (f forecast) machine(n *node.Node) loss.Machine {
 	m := loss.Machine{
 		HasBMC: reach.Address != "", Netboots: !boot.BootMedia && !boot.Pretends,
 		Mention: f.mention, ImageURLs: f.imageURLs, NoRamdisk: cfg.LacksRamdisk != nil && cfg.LacksRamdisk(),
-		Fleet: flowplan.Fleet{Users: cfg.DiskUsers, Inventory: func(uuid string) []any { return persistence.DisksOf(cfg.Reader, uuid) }},
+		Fleet: flowplan.Fleet{Users: cfg.DiskUsers, Inventory: func(uuid string) []any { return persistence.DisksOf(cfg.Store, uuid) }},
 	}
 	if n.Machine.AskedBMC() {
 		shown := f.distinctive(n, n.Machine.Identity)
@@ -33,14 +33,14 @@ func (f forecast) machine(n *node.Node) loss.Machine {
 		m.ByAgent = f.distinctive(n, node.Identity{Serial: n.Summary().Serial}).Serial != ""
 	}
 	if m.Netboots {
-		ports := slices.DeleteFunc(persistence.Of[inventory.Port](cfg.Reader, n.UUID), func(p *inventory.Port) bool { return !p.Identifying() })
+		ports := slices.DeleteFunc(persistence.Of[inventory.Port](cfg.Store, n.UUID), func(p *inventory.Port) bool { return !p.Identifying() })
 		m.NoPXEPort = len(ports) > 0 && !slices.ContainsFunc(ports, func(p *inventory.Port) bool { return p.PXEEnabled })
 	}
 	m.Disks = func(planned *node.Node) *flowplan.DiskForecast {
 		if !getInventory.Allows(f.r.who, targetOf(n)) { // A2
 			return flowplan.ForecastDisks(&node.Node{Properties: planned.Properties}, nil)
 		}
-		return forecastDisks(cfg.Reader, planned)
+		return forecastDisks(cfg.Store, planned)
 	}
 	return m
 }
@@ -80,10 +80,6 @@ func (f forecast) mention(user *node.Node) string {
 
 // imageURLs returns the addresses of the named images.
 func imageURLs(store namedimages.Store) map[string]string {
-	if store == nil {
-		return nil
-	}
-
 	urls := map[string]string{}
 	images, _ := namedimages.Catalog{Store: store}.List() // without them, a plan shows addresses
 	for _, image := range images {

@@ -17,7 +17,6 @@ import (
 	"ferrite/httpapi/bulk"
 	"ferrite/internal/config"
 	"ferrite/node"
-	"ferrite/persistence"
 )
 
 // trustsProjects lets projects name any address and any URL.
@@ -32,7 +31,7 @@ func guarded(change func(*httpapi.Guards)) func(*httpapi.Config) {
 }
 
 func withJobs(c *httpapi.Config) {
-	c.Jobs = bulk.NewJobs(c.Reader.(persistence.Store), node.Owner{Name: "cond-a"})
+	c.Jobs = bulk.NewJobs(c.Store, node.Owner{Name: "cond-a"})
 }
 
 // exchange is a request of a user with the wanted answer.
@@ -60,7 +59,7 @@ func TestAnAgentWithoutTLSIsRefusedWhereItIsRequired(t *testing.T) {
 		status   int
 	}{{false, "http", 202}, {true, "http", 400}, {true, "https", 202}} {
 		o := &countingOwner{n: &node.Node{UUID: sampleNode, ProvisionState: node.CleanWait, DriverInternalInfo: map[string]any{"agent_secret_token": "t"}}}
-		w := newWorld(t, guarded(func(g *httpapi.Guards) { g.AgentTLS = c.required }), func(c *httpapi.Config) { o.Reader, c.Reader, c.Commands = c.Reader, o, o })
+		w := newWorld(t, guarded(func(g *httpapi.Guards) { g.AgentTLS = c.required }), func(c *httpapi.Config) { o.Store, c.Store, c.Commands = c.Store, o, o })
 		w.want(c.status, "POST", "/v1/heartbeat/"+sampleNode, `{"callback_url":"`+c.scheme+`://127.0.0.1:9999","agent_token":"t"}`)
 		assert.Equal(t, c.status == 202, o.asked.Load() == 1, "whether the address is stored: %+v", c)
 	}

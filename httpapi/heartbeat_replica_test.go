@@ -13,11 +13,12 @@ import (
 
 	"ferrite/httpapi"
 	"ferrite/node"
+	"ferrite/persistence"
 )
 
 // countingOwner only counts its requests. Its replica has one node.
 type countingOwner struct {
-	httpapi.Reader
+	persistence.Store
 	httpapi.Commands
 	n     *node.Node
 	asked atomic.Int32
@@ -50,7 +51,7 @@ func TestOnlyHeartbeatsWithNewsReachTheOwner(t *testing.T) {
 			DriverInternalInfo: map[string]any{"agent_secret_token": "t", "agent_url": callback, "agent_last_heartbeat": ago(time.Minute)},
 		}}
 		c.change(o.n)
-		w := newWorld(t, func(c *httpapi.Config) { o.Reader, o.Commands, c.Reader, c.Commands = c.Reader, c.Commands, o, o })
+		w := newWorld(t, func(c *httpapi.Config) { o.Store, o.Commands, c.Store, c.Commands = c.Store, c.Commands, o, o })
 		w.want(202, "POST", "/v1/heartbeat/"+sampleNode, `{"callback_url":"`+callback+`","agent_token":"t"}`)
 		require.Equal(t, c.asked, o.asked.Load(), name)
 	}

@@ -15,7 +15,6 @@ import (
 	"ferrite/deploy/instance"
 	"ferrite/httpapi/internal/receipts"
 	"ferrite/node"
-	"ferrite/node/inventory"
 	"ferrite/node/inventory/wire"
 	"ferrite/persistence"
 	"ferrite/persistence/clusterversion"
@@ -33,31 +32,18 @@ const (
 	refusalTries = 3                // to store a refusal while other repeats store theirs
 )
 
-// Receipts is what the API needs to honor idempotency keys.
-type Receipts struct {
-	Store persistence.Store
-	// CreateJob is Jobs.Create, and stores the receipt in the commit that starts the job.
-	CreateJob func(context.Context, *inventory.Job, string, []inventory.JobTarget, *node.Receipt) error
-}
-
 // ExpireReceipts keeps the idempotency keys within their bounds until ctx ends. The log's leader runs it.
 func (s *Server) ExpireReceipts(ctx context.Context) error {
-	receipts.Expire(ctx, s.cfg.Receipts.Store, receipts.MaxCount, s.cfg.Logger)
+	receipts.Expire(ctx, s.cfg.Store, receipts.MaxCount, s.cfg.Logger)
 	return nil
 }
 
-func (s *Server) honorsKeys() bool { return s.cfg.Receipts != nil }
-
 // keySupport says in advance what becomes of a key.
 func (s *Server) keySupport() string {
-	switch {
-	case s.cfg.Waits != nil && s.cfg.Waits(true) != nil: // the log is not open yet
+	if s.cfg.Waits != nil && s.cfg.Waits(true) != nil { // the log is not open yet
 		return "unknown"
-	case s.honorsKeys():
-		return "honored"
-	default:
-		return "ignored"
 	}
+	return "honored"
 }
 
 // readKey sets r.key if the request has a key that is honored.
@@ -69,7 +55,7 @@ func (r *request) readKey() error {
 	if len(values) == 0 {
 		return nil
 	}
-	if !r.route.keyed || !r.s.honorsKeys() || receipts.IsEmptyKey(values) {
+	if !r.route.keyed || receipts.IsEmptyKey(values) {
 		r.header(headerIdempotency, "ignored")
 		return nil
 	}
@@ -164,7 +150,7 @@ func (r *request) replayOrRefuse(refusal error) error {
 
 // replay answers or refuses the request if another one with its key was carried out.
 func (r *request) replay() (repeat bool, _ error) {
-	first, err := r.key.First(r.s.cfg.Reader)
+	first, err := r.key.First(r.s.cfg.Store)
 	if first == nil || first.RequestID == r.id {
 		return err != nil, err
 	}
@@ -196,7 +182,7 @@ func replayJob(r *request, uuid string) error {
 
 // replay shows a resource that the first request has created.
 func (k *resource[T]) replay(r *request, uuid string) error {
-	x, found := persistence.One[T](r.s.cfg.Reader, uuid)
+	x, found := persistence.One[T](r.s.cfg.Store, uuid)
 	if !found || !r.visible(x) {
 		return receipts.Gone(k.rules.Title, uuid)
 	}
@@ -237,6 +223,6 @@ func (r *request) storeAlone(receipt *node.Receipt) error {
 
 	var tx persistence.Tx
 	persistence.AddReceipt(&tx, receipt)
-	_, err := r.s.cfg.Receipts.Store.Commit(ctx, tx)
+	_, err := r.s.cfg.Store.Commit(ctx, tx)
 	return err
 }

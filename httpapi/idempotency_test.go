@@ -7,13 +7,11 @@ import (
 	"testing"
 
 	"github.com/stretchr/testify/assert"
-
-	"ferrite/httpapi"
 )
 
 func TestAnEmptyKeyIsIgnored(t *testing.T) { // R6
 	for _, key := range []string{"", `""`} {
-		w := newWorld(t, func(c *httpapi.Config) { c.Receipts = &httpapi.Receipts{} })
+		w := newWorld(t)
 		w.do("POST", "/v1/nodes", `{"name":"n1","driver":"fake-hardware"}`)
 
 		got := w.want(202, "PUT", "/v1/nodes/n1/states/power", `{"target":"power on"}`, "Idempotency-Key: "+key)

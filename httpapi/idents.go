@@ -82,13 +82,13 @@ func (r *request) lookupNode(ident string) *node.Node {
 		if !r.knowsNames() {
 			return nil
 		}
-		k, ok := r.s.cfg.Reader.Holder("name/" + ident)
+		k, ok := r.s.cfg.Store.Holder("name/" + ident)
 		if !ok || k.Kind != persistence.KindNode {
 			return nil
 		}
 		uuid = k.ID
 	}
-	n, ok := r.s.cfg.Reader.Node(uuid)
+	n, ok := r.s.cfg.Store.Node(uuid)
 	if !ok || !r.sees(n) {
 		return nil
 	}
@@ -141,11 +141,11 @@ func (r *request) named(to wire.Target, ident string) (string, error) {
 			found = n.UUID
 		}
 	case wire.ToChassis:
-		if c, ok := persistence.One[inventory.Chassis](r.s.cfg.Reader, strings.ToLower(ident)); ok {
+		if c, ok := persistence.One[inventory.Chassis](r.s.cfg.Store, strings.ToLower(ident)); ok {
 			found = c.UUID
 		}
 	case wire.ToPortgroup:
-		if g, ok := persistence.One[inventory.Portgroup](r.s.cfg.Reader, strings.ToLower(ident)); ok && r.visible(g) {
+		if g, ok := persistence.One[inventory.Portgroup](r.s.cfg.Store, strings.ToLower(ident)); ok && r.visible(g) {
 			found = g.UUID
 		}
 	}

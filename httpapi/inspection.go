@@ -47,7 +47,7 @@ func inspectionRoutes() []route {
 }
 
 func showInventory(r *request, n *node.Node) error {
-	h, ok := persistence.One[inventory.Hardware](r.s.cfg.Reader, n.UUID)
+	h, ok := persistence.One[inventory.Hardware](r.s.cfg.Store, n.UUID)
 	if !ok {
 		return refuse(node.NotFound, "No inventory of node %s: it has not been inspected.", n.UUID)
 	}
@@ -57,7 +57,7 @@ func showInventory(r *request, n *node.Node) error {
 }
 
 func showHardware(r *request, n *node.Node) error {
-	store := r.s.cfg.Reader
+	store := r.s.cfg.Store
 	inspected, _ := persistence.One[inventory.Hardware](store, n.UUID)
 
 	var firmware *inventory.Firmware
@@ -160,7 +160,7 @@ func (r *request) candidates(id string, report wire.Report) (found []*node.Node)
 		return found
 	}
 	var behind []*node.Node
-	r.s.cfg.Reader.Nodes(nil, func(n *node.Node) bool {
+	r.s.cfg.Store.Nodes(nil, func(n *node.Node) bool {
 		if atBMC(n) && (!n.Inspects() || !n.Unproven) { // an inspection begins with a login, so this address was written since
 			behind = append(behind, n)
 		}
@@ -188,7 +188,7 @@ func (r *request) discover(report wire.Report) (*node.Node, error) {
 		return n, nil
 	}
 	waiting := 0
-	r.s.cfg.Reader.Nodes(nil, func(n *node.Node) bool {
+	r.s.cfg.Store.Nodes(nil, func(n *node.Node) bool {
 		if n.Discovered() {
 			waiting++
 		}
@@ -208,7 +208,7 @@ func (r *request) discover(report wire.Report) (*node.Node, error) {
 // machineOf finds a node by its UUID, else by the MAC addresses of its ports; nil = no match or several.
 func (r *request) machineOf(uuid string, macs []string) *node.Node {
 	if uuid != "" {
-		n, _ := r.s.cfg.Reader.Node(strings.ToLower(uuid))
+		n, _ := r.s.cfg.Store.Node(strings.ToLower(uuid))
 		return n
 	}
 	found := r.nodesOf(macs)
@@ -226,16 +226,16 @@ func (r *request) machineOf(uuid string, macs []string) *node.Node {
 func (r *request) nodesOf(macs []string) (found []*node.Node) {
 	var seen []string
 	for _, mac := range macs {
-		k, _ := r.s.cfg.Reader.Holder("mac/" + mac)
-		p, ok := persistence.One[inventory.Port](r.s.cfg.Reader, k.ID)
+		k, _ := r.s.cfg.Store.Holder("mac/" + mac)
+		p, ok := persistence.One[inventory.Port](r.s.cfg.Store, k.ID)
 		if !ok || inventory.SharedMAC(mac) || slices.Contains(seen, p.NodeUUID) {
 			continue
 		}
 		seen = append(seen, p.NodeUUID)
-		if !inventory.Identifies(macs, persistence.Of[inventory.Port](r.s.cfg.Reader, p.NodeUUID)) {
+		if !inventory.Identifies(macs, persistence.Of[inventory.Port](r.s.cfg.Store, p.NodeUUID)) {
 			r.s.cfg.Logger.Warn("a machine has a locally administered MAC address of a node but none of its factory addresses, so it is not taken for that node: correct the node's ports",
 				"node", p.NodeUUID, "mac", mac)
-		} else if n, ok := r.s.cfg.Reader.Node(p.NodeUUID); ok {
+		} else if n, ok := r.s.cfg.Store.Node(p.NodeUUID); ok {
 			found = append(found, n)
 		}
 	}

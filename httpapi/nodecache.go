@@ -30,7 +30,7 @@ func (r *request) walkIndex(p *paging[node.Node], fn func(*node.Node) bool) bool
 // taggedNodes collects the nodes of an answer and tags it without encoding them. rev must have been read before. If the client has
 // that answer already, unchanged is true and the nodes may be missing.
 func (r *request) taggedNodes(rev node.Rev, fields []*wire.Field[node.Node], collect func() []*node.Node) (nodes []*node.Node, unchanged bool) {
-	if r.s.cfg.Placement == nil || r.s.cfg.Changes == nil || showsLiveData(fields) || r.untracked != "" {
+	if r.s.cfg.Placement == nil || showsLiveData(fields) || r.untracked != "" {
 		return collect(), false
 	}
 	var room [256]byte

@@ -52,11 +52,16 @@ func (w *world) forgetChanges() {
 	}
 }
 
+// forgetful is a store that remembers no single change, so that no index can follow it.
+type forgetful struct{ persistence.Store }
+
+func (forgetful) Deltas(node.Rev, node.Rev, int) ([]persistence.Delta, bool) { return nil, false }
+
 // A second server on the same store, without indexes and cache, is the reference.
 func TestIndexesAndCacheChangeNoAnswer(t *testing.T) {
 	slow.Costly(t)
 	w := newWorld(t, func(c *httpapi.Config) { c.Limits.CachedBytes = 100 << 10 })
-	plain := newWorld(t, func(c *httpapi.Config) { c.Reader, c.Changes, c.Placement = w.store, nil, nil })
+	plain := newWorld(t, func(c *httpapi.Config) { c.Store, c.Placement = forgetful{w.store}, nil })
 	rng := rand.New(rand.NewPCG(1, 2))
 	pick := func(of ...string) string { return of[rng.IntN(len(of))] }
 	w.shuffle(rng, 60)
@@ -81,20 +86,20 @@ func TestIndexesAndCacheChangeNoAnswer(t *testing.T) {
 
 // workCounter counts the nodes that are walked, and those that are encoded in detail.
 type workCounter struct {
-	httpapi.Reader
+	persistence.Store
 	members
 	walked, encoded atomic.Int64
 }
 
 func (c *workCounter) Nodes(after *node.Node, fn func(*node.Node) bool) {
-	c.Reader.Nodes(after, func(n *node.Node) bool { c.walked.Add(1); return fn(n) })
+	c.Store.Nodes(after, func(n *node.Node) bool { c.walked.Add(1); return fn(n) })
 }
 
 func (c *workCounter) OwnerOf(*node.Node) string { c.encoded.Add(1); return "" }
 
 func TestIndexesAndCacheSaveTheWork(t *testing.T) {
 	var c workCounter
-	w := newWorld(t, func(cfg *httpapi.Config) { c.Reader, cfg.Reader, cfg.Members = cfg.Reader, &c, &c })
+	w := newWorld(t, func(cfg *httpapi.Config) { c.Store, cfg.Store, cfg.Members = cfg.Store, &c, &c })
 	rng := rand.New(rand.NewPCG(3, 4))
 	w.shuffle(rng, 100)
 	for _, query := range []string{"sort_key=name", "sort_dir=desc", "provision_state=active", "instance_uuid=" + fleetID(1)} {

@@ -175,7 +175,7 @@ func (r *request) nodeFilters() ([]func(*node.Node) bool, error) {
 // nodeListing is the list of nodes before its filters are known.
 func (r *request) nodeListing() listing[node.Node] {
 	return listing[node.Node]{
-		table: wire.Nodes, envelope: "nodes", since: 8, changing: true, walk: r.s.cfg.Reader.Nodes, more: r.extensions, ask: (*request).askConfirmed,
+		table: wire.Nodes, envelope: "nodes", since: 8, changing: true, walk: r.s.cfg.Store.Nodes, more: r.extensions, ask: (*request).askConfirmed,
 		index: r.walkIndex, tagged: r.taggedNodes, cached: r.cachedNodes,
 		encoder: func(fields []*wire.Field[node.Node]) func([]byte, *node.Node) []byte {
 			return r.nodeEncoder(fields).Append
@@ -186,7 +186,7 @@ func (r *request) nodeListing() listing[node.Node] {
 			if !wire.IsUUID(marker) {
 				return nil, invalid("Expected a UUID but received %s.", marker)
 			}
-			n, ok := r.s.cfg.Reader.Node(strings.ToLower(marker))
+			n, ok := r.s.cfg.Store.Node(strings.ToLower(marker))
 			if !ok || !r.listed(n) {
 				return nil, refuse(node.NotFound, "Node %s could not be found.", marker)
 			}

@@ -90,12 +90,12 @@ func (r *request) references(n *node.Node) error {
 	if err != nil {
 		return err
 	}
-	up, _ := r.s.cfg.Reader.Node(n.ParentNode)
+	up, _ := r.s.cfg.Store.Node(n.ParentNode)
 	for steps := 0; up != nil && steps < mostAncestors; steps++ {
 		if up.UUID == n.UUID {
 			return invalid("Node %s cannot be its own parent, nor that of one of its parents.", n.UUID)
 		}
-		up, _ = r.s.cfg.Reader.Node(up.ParentNode)
+		up, _ = r.s.cfg.Store.Node(up.ParentNode)
 	}
 	return nil
 }

@@ -14,7 +14,6 @@ import (
 	"ferrite/httpapi"
 	"ferrite/httpapi/bulk"
 	"ferrite/node"
-	"ferrite/persistence"
 )
 
 // describesEveryKey is stricter than validation, which accepts unknown keys.
@@ -40,7 +39,7 @@ func describesEveryKey(t *testing.T, at string, s *openapi3.SchemaRef, value any
 func TestOpenAPIMatchesExtensions(t *testing.T) {
 	t.Parallel()
 	w := newCloud(t, func(c *httpapi.Config) {
-		c.Cluster, c.Secrets, c.Jobs = &gathering{}, &keys{}, bulk.NewJobs(c.Reader.(persistence.Store), node.Owner{Name: "cond-a"})
+		c.Cluster, c.Secrets, c.Jobs = &gathering{}, &keys{}, bulk.NewJobs(c.Store, node.Owner{Name: "cond-a"})
 	})
 	w.seed()
 	w.owner.open = true

@@ -198,7 +198,7 @@ func (l *listing[T]) answer(r *request) error {
 		return err
 	}
 	if rule := readRulesOf((*T)(nil)).list; rule != nil && !rule.AllowsAll(r.who) { // A2
-		l.keep = append(l.keep, readableBy[T](r.who, rule, r.s.cfg.Reader))
+		l.keep = append(l.keep, readableBy[T](r.who, rule, r.s.cfg.Store))
 	}
 	items, unchanged := l.page(r.tellRevision(), &p)
 	more := len(items) == p.limit && !l.noNext

@@ -50,13 +50,13 @@ func (w *world) unblock(user string) {
 
 // withoutPeople is a log that refuses the records of persons. Credentials then have copies of the sign-in, like those of release 0.4.0.
 type withoutPeople struct {
-	httpapi.TokenStore
+	persistence.Store
 	records atomic.Bool // it takes them from now on
 }
 
 func (l *withoutPeople) wrap(cfg *httpapi.Config) {
-	l.TokenStore = cfg.TokenStore
-	cfg.TokenStore = l
+	l.Store = cfg.Store
+	cfg.Store = l
 }
 
 func (l *withoutPeople) Commit(ctx context.Context, tx persistence.Tx) (node.Rev, error) {
@@ -65,7 +65,7 @@ func (l *withoutPeople) Commit(ctx context.Context, tx persistence.Tx) (node.Rev
 			return 0, persistence.ErrDiskLow
 		}
 	}
-	return l.TokenStore.Commit(ctx, tx)
+	return l.Store.Commit(ctx, tx)
 }
 
 // forgetPeople leaves the log as release 0.4.0 would have written it.
@@ -339,8 +339,8 @@ func TestAfterARestoreBlocksWaitForAnAdmin(t *testing.T) { // A10, L6
 func TestASessionNeedsOneReadIndexAndReadsWithoutIt(t *testing.T) { // A10, R4
 	c, r := newCompany(t), &replica{refuses: true}
 	w := c.conductor(func(cfg *httpapi.Config) {
-		r.Store = cfg.Reader.(*memory.Store)
-		cfg.Reader = r
+		r.Store = cfg.Store.(*memory.Store)
+		cfg.Store = r
 	})
 	session := c.session(w, "admins")
 	for _, path := range []string{"/v1/nodes", "/v1/x/me"} {
@@ -357,9 +357,8 @@ func TestWithoutALeaderOnlyAPasswordGetsABackup(t *testing.T) { // A10
 	c := newCompany(t)
 	r := &replica{refuses: true}
 	w := c.conductor(func(cfg *httpapi.Config) {
-		r.Store = cfg.Reader.(*memory.Store)
-		cfg.Reader = r
-		cfg.Backups = r.Store
+		r.Store = cfg.Store.(*memory.Store)
+		cfg.Store = r
 	})
 	w.useTCP(t)
 	persons := []string{c.session(w, "admins"), bearer(c.Token(ssotest.Claims{"groups": []string{"admins"}}))}

@@ -67,7 +67,7 @@ func showPlan(r *request) error {
 		}
 	}
 	plan.Warnings = append(plan.Warnings, baselinejob.Remarks(targets)...)
-	plan.Warnings = append(plan.Warnings, reviewSelector(text, r.s.fieldsFor(r.who), r.s.cfg.Reader)...)
+	plan.Warnings = append(plan.Warnings, reviewSelector(text, r.s.fieldsFor(r.who), r.s.cfg.Store)...)
 	r.unchanged = true
 	return r.document(plan)
 }

@@ -9,6 +9,7 @@ import (
 	"ferrite/httpapi/internal/ops"
 	"ferrite/httpapi/policy"
 	"ferrite/node"
+	"ferrite/persistence"
 )
 
 // authorize applies the route's rule before the handler runs (A1). With a node in the path it checks that node. Otherwise it
@@ -42,7 +43,7 @@ func (r *request) requireSome(rule *policy.Rule) error {
 }
 
 // nodeTarget returns the target of a node by its UUID. A deleted node belongs to no project.
-func nodeTarget(store Reader, uuid string) policy.Target {
+func nodeTarget(store persistence.Store, uuid string) policy.Target {
 	if n, ok := store.Node(uuid); ok {
 		return targetOf(n)
 	}

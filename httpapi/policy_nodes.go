@@ -12,6 +12,7 @@ import (
 	"ferrite/node"
 	"ferrite/node/inventory"
 	"ferrite/node/inventory/wire"
+	"ferrite/persistence"
 )
 
 // authorizeSteps checks the steps of a provision request. runbook is the argument that has led to them; nil = the caller wrote them.
@@ -78,7 +79,7 @@ func readsAllFields(who policy.Principal) bool {
 }
 
 // redactor returns the wire.View.Redact of any other caller.
-func redactor(who policy.Principal, store Reader) func(x any, field string) string {
+func redactor(who policy.Principal, store persistence.Store) func(x any, field string) string {
 	return func(x any, field string) string {
 		switch x := x.(type) {
 		case *node.Node:
@@ -112,7 +113,7 @@ func (r *request) authorizeChildSteps(parent *node.Node, m node.SetProvision) (e
 	if len(steps) == 0 {
 		return nil
 	}
-	r.s.cfg.Reader.Nodes(nil, func(n *node.Node) bool {
+	r.s.cfg.Store.Nodes(nil, func(n *node.Node) bool {
 		reaches := func(st node.StepSpec) bool { return len(st.Children) == 0 || slices.Contains(st.Children, n.UUID) }
 		if n.ParentNode == parent.UUID && slices.ContainsFunc(steps, reaches) {
 			err = r.require(r.route.rule, targetOf(n))

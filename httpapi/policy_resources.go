@@ -9,10 +9,11 @@ import (
 	"ferrite/httpapi/policy"
 	"ferrite/node"
 	"ferrite/node/inventory"
+	"ferrite/persistence"
 )
 
 // resourceTarget returns the projects that a resource belongs to.
-func resourceTarget(store Reader, x any) policy.Target {
+func resourceTarget(store persistence.Store, x any) policy.Target {
 	switch x := x.(type) {
 	case *node.Node:
 		return targetOf(x)
@@ -55,11 +56,11 @@ func (r *request) visible(x any) bool { return r.reads(readRulesOf(x).exists, x)
 func (r *request) listed(x any) bool { return r.reads(readRulesOf(x).list, x) }
 
 func (r *request) reads(rule *policy.Rule, x any) bool {
-	return rule == nil || isPublicRunbook(x) || rule.Allows(r.who, resourceTarget(r.s.cfg.Reader, x))
+	return rule == nil || isPublicRunbook(x) || rule.Allows(r.who, resourceTarget(r.s.cfg.Store, x))
 }
 
 // readableBy returns reads for the items of a list.
-func readableBy[T any](who policy.Principal, rule *policy.Rule, store Reader) func(*T) bool {
+func readableBy[T any](who policy.Principal, rule *policy.Rule, store persistence.Store) func(*T) bool {
 	positions := rule.Positions(who)
 	return func(x *T) bool {
 		if n, ok := any(x).(*node.Node); ok && positions != nil { // the longest lists take the shortest way
@@ -89,7 +90,7 @@ func (r *request) defaultOwner(x any) {
 // authorizeChange applies a rule to a resource. An update is checked before and after, so that it cannot move a
 // resource to a node or project on which the caller has no such right.
 func (r *request) authorizeChange(rule *policy.Rule, x any) error {
-	t := resourceTarget(r.s.cfg.Reader, x)
+	t := resourceTarget(r.s.cfg.Store, x)
 	if isPublicRunbook(x) {
 		return cmp.Or(r.require(policy.Must("runbook:update:public"), t), r.require(rule, t))
 	}
@@ -104,7 +105,7 @@ func (r *request) guardMove(old, next any) error {
 		return nil
 	}
 
-	if nodeTarget(r.s.cfg.Reader, from).Owner == nodeTarget(r.s.cfg.Reader, to).Owner {
+	if nodeTarget(r.s.cfg.Store, from).Owner == nodeTarget(r.s.cfg.Store, to).Owner {
 		return nil
 	}
 	return invalid("Unable to apply the requested node_uuid '%s'. Requested value was invalid: wanted two nodes with the same owner. "+
@@ -139,7 +140,7 @@ func (s *Server) mayWrite(who policy.Principal) func(x any, field string) bool {
 			}
 			return policy.ForNodeField(field).Allows(who, targetOf(n))
 		}
-		t := resourceTarget(s.cfg.Reader, x)
+		t := resourceTarget(s.cfg.Store, x)
 		return policy.Must(updateRule(x)).Allows(who, t)
 	}
 }

@@ -56,7 +56,7 @@ func listGroupPorts(r *request) error {
 		return err
 	}
 	l := ports.listing(r)
-	if n, ok := r.s.cfg.Reader.Node(g.NodeUUID); ok {
+	if n, ok := r.s.cfg.Store.Node(g.NodeUUID); ok {
 		within(r, &l, n)
 	}
 	l.keep = append(l.keep, func(p *inventory.Port) bool { return p.PortgroupUUID == g.UUID })

@@ -28,13 +28,13 @@ func checkPort(r *request, body map[string]any, p *inventory.Port) error {
 			return err
 		}
 	}
-	old, ok := persistence.One[inventory.Port](r.s.cfg.Reader, p.UUID) // an unchanged link may come from another microversion
+	old, ok := persistence.One[inventory.Port](r.s.cfg.Store, p.UUID) // an unchanged link may come from another microversion
 	if !ok || old.IsSmartNIC != p.IsSmartNIC || !reflect.DeepEqual(old.LocalLinkConnection, p.LocalLinkConnection) {
 		if err := wire.CheckLink(p, r.minor()); err != nil {
 			return err
 		}
 	}
-	if g, ok := persistence.One[inventory.Portgroup](r.s.cfg.Reader, p.PortgroupUUID); ok && g.NodeUUID != p.NodeUUID {
+	if g, ok := persistence.One[inventory.Portgroup](r.s.cfg.Store, p.PortgroupUUID); ok && g.NodeUUID != p.NodeUUID {
 		return invalid("Portgroup %s belongs to node %s: wanted one of node %s.", g.UUID, g.NodeUUID, p.NodeUUID)
 	}
 	return nil
@@ -45,11 +45,11 @@ func portByName(r *request, ident string) (*inventory.Port, error) {
 	if r.minor() < 88 || r.method() == http.MethodDelete {
 		return nil, invalid("Expected a UUID but received %s.", ident)
 	}
-	k, ok := r.s.cfg.Reader.Holder("portname/" + ident)
+	k, ok := r.s.cfg.Store.Holder("portname/" + ident)
 	if !ok && !wire.IsName(ident) { // a MAC address, most likely
 		return nil, invalid("Expected UUID or name but received %s.", ident)
 	}
-	p, _ := persistence.One[inventory.Port](r.s.cfg.Reader, k.ID)
+	p, _ := persistence.One[inventory.Port](r.s.cfg.Store, k.ID)
 	return p, nil
 }
 
@@ -103,8 +103,8 @@ func filterPorts(r *request, l *listing[inventory.Port]) error {
 func (r *request) portAt(l *listing[inventory.Port], address string) {
 	l.narrow(func(after *inventory.Port, fn func(*inventory.Port) bool) {
 		mac, _ := inventory.NormalizeMAC(address) // checked by the filter
-		k, _ := r.s.cfg.Reader.Holder("mac/" + mac)
-		if p, ok := persistence.One[inventory.Port](r.s.cfg.Reader, k.ID); ok && (after == nil || l.older(p, after) > 0) {
+		k, _ := r.s.cfg.Store.Holder("mac/" + mac)
+		if p, ok := persistence.One[inventory.Port](r.s.cfg.Store, k.ID); ok && (after == nil || l.older(p, after) > 0) {
 			fn(p)
 		}
 	})

@@ -127,7 +127,7 @@ func allowedBy(rule *policy.Rule, who policy.Principal, matches func(*node.Node)
 func lastSeen(cfg *Config, meta node.Meta, uuids []string) map[string]map[string]time.Time {
 	byOwner := map[string][]string{}
 	for _, uuid := range uuids {
-		if n, ok := cfg.Reader.Node(uuid); ok {
+		if n, ok := cfg.Store.Node(uuid); ok {
 			owner := cfg.Members.OwnerOf(n)
 			byOwner[owner] = append(byOwner[owner], uuid)
 		}

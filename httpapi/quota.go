@@ -11,7 +11,7 @@ import (
 
 // reserve holds room for a change of a resource.
 func (k *resource[T]) reserve(r *request, old *T, m node.Msg) (release func(), err error) {
-	n, _ := r.s.cfg.Reader.Node(nodeUUIDOf(old))
+	n, _ := r.s.cfg.Store.Node(nodeUUIDOf(old))
 	return r.caller().Reserve(n, func() int {
 		switch m := m.(type) {
 		case inventory.Create[T]:

@@ -64,8 +64,8 @@ func newReplica(t *testing.T, wait time.Duration, change ...func(*httpapi.Config
 	t.Helper()
 	r := &replica{}
 	w := newWorld(t, append(change, func(c *httpapi.Config) {
-		r.Store = c.Reader.(*memory.Store)
-		c.Reader, c.ReadWait = r, wait
+		r.Store = c.Store.(*memory.Store)
+		c.Store, c.ReadWait = r, wait
 	})...)
 	w.seed()
 	return w, r

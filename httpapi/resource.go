@@ -124,8 +124,8 @@ func (k *resource[T]) listRoutes(list route, prefix string, filters ...string) [
 // byName returns the find function of a resource whose names are unique keys with a prefix.
 func byName[T any](prefix string) func(r *request, name string) (*T, error) {
 	return func(r *request, name string) (*T, error) {
-		k, _ := r.s.cfg.Reader.Holder(prefix + name)
-		x, _ := persistence.One[T](r.s.cfg.Reader, k.ID)
+		k, _ := r.s.cfg.Store.Holder(prefix + name)
+		x, _ := persistence.One[T](r.s.cfg.Store, k.ID)
 		return x, nil
 	}
 }
@@ -147,7 +147,7 @@ func (k *resource[T]) one(r *request, ident string) (*T, error) {
 		}
 		id = ""
 	}
-	if x, ok := persistence.One[T](r.s.cfg.Reader, id); ok && r.visible(x) {
+	if x, ok := persistence.One[T](r.s.cfg.Store, id); ok && r.visible(x) {
 		return x, nil
 	}
 	return nil, refuse(node.NotFound, "%s %s could not be found.", k.rules.Title, ident)
@@ -252,7 +252,7 @@ func (k *resource[T]) show(r *request) error {
 		return err
 	}
 	if nodeUUIDOf(x) != "" { // so far, only its node has been checked
-		if err := r.require(r.route.rule, resourceTarget(r.s.cfg.Reader, x)); err != nil {
+		if err := r.require(r.route.rule, resourceTarget(r.s.cfg.Store, x)); err != nil {
 			return err
 		}
 	}
@@ -303,7 +303,7 @@ func (k *resource[T]) listing(r *request) listing[T] {
 			if !wire.IsUUID(marker) {
 				return nil, invalid("Expected a UUID but received %s.", marker)
 			}
-			if x, ok := persistence.One[T](r.s.cfg.Reader, strings.ToLower(marker)); ok && r.listed(x) {
+			if x, ok := persistence.One[T](r.s.cfg.Store, strings.ToLower(marker)); ok && r.listed(x) {
 				return x, nil
 			}
 			return k.one(r, marker)
@@ -314,12 +314,12 @@ func (k *resource[T]) listing(r *request) listing[T] {
 			if after != nil {
 				created, id = age(after)
 			}
-			persistence.Each(r.s.cfg.Reader, created, id, fn)
+			persistence.Each(r.s.cfg.Store, created, id, fn)
 		},
 	}
 	if k.search != nil {
 		l.search = func(after *T, p *paging[T], wanted, fn func(*T) bool) {
-			k.search(r.s.cfg.Reader, after, p, wanted, fn)
+			k.search(r.s.cfg.Store, after, p, wanted, fn)
 		}
 	}
 	return l

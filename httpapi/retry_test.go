@@ -75,8 +75,8 @@ func (s slowLists) Nodes(after *node.Node, fn func(*node.Node) bool) {
 func TestBulkLeavesRoom(t *testing.T) {
 	slow := slowLists{entered: make(chan struct{}, 64), gate: make(chan struct{})}
 	w := newWorld(t, func(c *httpapi.Config) {
-		slow.Store = c.Reader.(*memory.Store)
-		c.Reader, c.Limits.Working, c.ReadWait = slow, 4, 200*time.Millisecond // for so long the fourth list waits
+		slow.Store = c.Store.(*memory.Store)
+		c.Store, c.Limits.Working, c.ReadWait = slow, 4, 200*time.Millisecond // for so long the fourth list waits
 	})
 	w.seed()
 	addr := w.real()

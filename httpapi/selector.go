@@ -16,6 +16,7 @@ import (
 	"ferrite/node/inventory"
 	"ferrite/node/inventory/selector"
 	"ferrite/node/inventory/wire"
+	"ferrite/persistence"
 )
 
 // fieldsFor returns the fields of package selector as a caller may read them.
@@ -56,7 +57,7 @@ func selectorFor(fields nodefields.View, text string) (*selector.Selector, func(
 }
 
 // reviewSelector warns of exclusions that may be mistyped, and of versions that cannot be compared.
-func reviewSelector(text string, fields nodefields.View, reader Reader) []string {
+func reviewSelector(text string, fields nodefields.View, reader persistence.Store) []string {
 	s, _, err := selectorFor(fields, text)
 	if err != nil || !s.Excludes() && !s.ComparesFirmware() {
 		return nil
@@ -67,7 +68,7 @@ func reviewSelector(text string, fields nodefields.View, reader Reader) []string
 }
 
 // eachReadable passes on the nodes on which a caller may read the fields of a selector (A2).
-func eachReadable(s *selector.Selector, fields nodefields.View, reader Reader, add func(*node.Node)) {
+func eachReadable(s *selector.Selector, fields nodefields.View, reader persistence.Store, add func(*node.Node)) {
 	readable := fields.Readable(s.Fields()...)
 	reader.Nodes(nil, func(n *node.Node) bool {
 		if finds(fields.Who, n) && readable(n) {
@@ -92,7 +93,7 @@ func showIncomparable(r *request) error {
 		return err
 	}
 	left := s.NewIncomparables()
-	eachReadable(s, r.s.fieldsFor(r.who), r.s.cfg.Reader, left.Add)
+	eachReadable(s, r.s.fieldsFor(r.who), r.s.cfg.Store, left.Add)
 	return r.marshal(http.StatusOK, map[string]any{"warnings": append([]string{}, left.Warnings()...)})
 }
 
@@ -157,7 +158,7 @@ func (r *request) selectTargets(spec *inventory.JobSpec, text string) ([]invento
 		}
 	}
 	if r.node = ""; !complete {
-		r.s.cfg.Reader.Nodes(nil, func(n *node.Node) bool { return !finds(r.who, n) || add(n) })
+		r.s.cfg.Store.Nodes(nil, func(n *node.Node) bool { return !finds(r.who, n) || add(n) })
 	}
 	switch {
 	case len(seen) == 0:

@@ -67,14 +67,14 @@ type Server struct {
 
 // New makes a server; it answers once Serve is called. An error names the invalid setting.
 func New(cfg Config) (*Server, error) {
-	if cfg.Commands == nil || cfg.Reader == nil || cfg.Hardware == nil || cfg.Members == nil {
-		return nil, errors.New("httpapi: Commands, Reader, Hardware and Members are needed, one of them is nil")
+	if cfg.Commands == nil || cfg.Store == nil || cfg.Hardware == nil || cfg.Members == nil {
+		return nil, errors.New("httpapi: Commands, Store, Hardware and Members are needed, one of them is nil")
 	}
 	s := &Server{cfg: cfg.withDefaults(), began: time.Now()}
 	s.life, s.end = context.WithCancel(context.Background())
-	s.ownerOf, s.indexes = cfg.Members.OwnerOf, listcache.NewIndexes(cfg.Reader.Nodes, cfg.Changes)
-	s.cfg.Lookups = nodefields.NewLookups(cfg.Lookups, cfg.Reader, cfg.Hardware.Drivers, cfg.Baselines)
-	s.quota = quota.New(cfg.Usage, s.cfg.Guards.ProjectStorage)
+	s.ownerOf, s.indexes = cfg.Members.OwnerOf, listcache.NewIndexes(cfg.Store.Nodes, cfg.Store)
+	s.cfg.Lookups = nodefields.NewLookups(cfg.Lookups, cfg.Store, cfg.Hardware.Drivers, cfg.Baselines)
+	s.quota = quota.New(cfg.Store, s.cfg.Guards.ProjectStorage)
 	s.site = s.newSite()
 	s.kinds = nodesKinds
 	if cfg.Resources != nil {
@@ -90,8 +90,8 @@ func New(cfg Config) (*Server, error) {
 		return nil, err
 	}
 	s.encoded.Placement, s.encoded.MaxBytes = cfg.Placement, func() int64 { return s.gate.Limits().CachedBytes }
-	s.replica = &replica.Checker{Log: cfg.Reader, Wait: s.cfg.ReadWait, StaleAfter: s.cfg.StaleAfter, Started: s.began, Life: s.life, Logger: s.cfg.Logger, FullDisks: cfg.FullDisks}
-	s.watches = watch.NewHub(s.life, watch.Config{Changes: cfg.Changes, Position: s.position, OwnerOf: s.ownerOf, Limits: s.gate.Limits, Logger: s.cfg.Logger})
+	s.replica = &replica.Checker{Log: cfg.Store, Wait: s.cfg.ReadWait, StaleAfter: s.cfg.StaleAfter, Started: s.began, Life: s.life, Logger: s.cfg.Logger, FullDisks: cfg.FullDisks}
+	s.watches = watch.NewHub(s.life, watch.Config{Changes: cfg.Store, Position: s.position, OwnerOf: s.ownerOf, Limits: s.gate.Limits, Logger: s.cfg.Logger})
 	s.requests.New = func() any { return &request{s: s} }
 	if s.auth, err = s.strategy(); err != nil {
 		return nil, err

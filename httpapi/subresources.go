@@ -34,7 +34,7 @@ func subresourceRoutes() []route {
 // listChildren are the nodes whose parent is this one.
 func listChildren(r *request, n *node.Node) error {
 	children := []string{}
-	r.s.cfg.Reader.Nodes(nil, func(c *node.Node) bool {
+	r.s.cfg.Store.Nodes(nil, func(c *node.Node) bool {
 		if c.ParentNode == n.UUID && r.sees(c) {
 			children = append(children, c.UUID)
 		}
@@ -54,7 +54,7 @@ func (r *request) history(n *node.Node) listing[node.Entry] {
 	walk := func(after *node.Entry, fn func(*node.Entry) bool) {
 		var all []*node.Entry
 		from := 0 // the entry after the marker; old entries are trimmed, so a missing marker preceded all that remain
-		r.s.cfg.Reader.Scan(persistence.KindHistory, n.UUID+"/", func(rec persistence.Record) bool {
+		r.s.cfg.Store.Scan(persistence.KindHistory, n.UUID+"/", func(rec persistence.Record) bool {
 			if e, ok := rec.Value.(*node.Entry); ok {
 				if all = append(all, e); after != nil && e.UUID == after.UUID {
 					from = len(all)

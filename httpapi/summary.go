@@ -79,7 +79,7 @@ func summarize(r *request) error {
 	classes := map[[2]string]*class{}
 	drivers := r.s.cfg.Hardware.Drivers()
 	var oldest *node.Node
-	r.s.cfg.Reader.Nodes(nil, func(n *node.Node) bool {
+	r.s.cfg.Store.Nodes(nil, func(n *node.Node) bool {
 		s.count(n)
 		if n.Intent != nil {
 			if s.Operations++; oldest == nil || n.Intent.Since.Before(oldest.Intent.Since) {

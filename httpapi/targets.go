@@ -40,7 +40,7 @@ func listTargets(r *request) error {
 	}
 
 	targets := []nodefields.Target{}
-	r.s.cfg.Reader.Nodes(nil, func(n *node.Node) bool {
+	r.s.cfg.Store.Nodes(nil, func(n *node.Node) bool {
 		if !keepsAll(keep, n) {
 			return true
 		}

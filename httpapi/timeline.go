@@ -64,7 +64,7 @@ func showTimeline(r *request, n *node.Node) error {
 		}
 	}
 	id, _ := r.arg("request_id")
-	events := slices.DeleteFunc(readTimeline(r.s.cfg.Reader, n), func(e timelineEvent) bool {
+	events := slices.DeleteFunc(readTimeline(r.s.cfg.Store, n), func(e timelineEvent) bool {
 		return e.Time.Before(since) || !strings.HasPrefix(e.RequestID, id) || kinds != nil && !slices.Contains(kinds, e.Kind)
 	})
 	events = events[max(0, len(events)-limit):]
@@ -79,7 +79,7 @@ func showTimeline(r *request, n *node.Node) error {
 
 // readTimeline merges a node's timeline records with its history. The log gives the order, because the clocks of two
 // conductors may disagree.
-func readTimeline(store Reader, n *node.Node) []timelineEvent {
+func readTimeline(store persistence.Store, n *node.Node) []timelineEvent {
 	events := []timelineEvent{}
 	commits := map[node.Rev]*inventory.TimelineRecord{}
 	store.Scan(persistence.KindTimeline, n.UUID+"/", func(rec persistence.Record) bool {

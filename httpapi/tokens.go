@@ -20,10 +20,7 @@ import (
 	"ferrite/node"
 )
 
-// TokenStore keeps the records of API tokens.
-type TokenStore = apitoken.Store
-
-// Lineage tells apart the histories that a TokenStore may have had.
+// Lineage tells apart the histories that a store may have had.
 type Lineage = apitoken.Lineage
 
 const maxTokenLifetime = 100 * 365 * 24 * time.Hour

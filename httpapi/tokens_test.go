@@ -32,7 +32,7 @@ var asAnn, asOperator = basic("ann", "secret"), basic("jörg.b", "secret")
 // withTokens gives a conductor the accounts, and API tokens in its store.
 func (a accounts) withTokens(c *httpapi.Config) {
 	c.HtpasswdFile, c.RolesFile = a.users, a.roles
-	c.TokenStore, c.Lineage = c.Reader.(httpapi.TokenStore), func() httpapi.Lineage { return httpapi.Lineage{Cluster: "a"} }
+	c.Lineage = func() httpapi.Lineage { return httpapi.Lineage{Cluster: "a"} }
 }
 
 func (a accounts) setRoles(t *testing.T, text string) {
@@ -182,8 +182,8 @@ func TestATokenNeedsOneReadIndexAndIsNeverStale(t *testing.T) { // A8, R4
 	t.Parallel()
 	r := &replica{refuses: true}
 	w := newWorld(t, newAccounts(t).withTokens, func(c *httpapi.Config) {
-		r.Store = c.Reader.(*memory.Store)
-		c.Reader = r
+		r.Store = c.Store.(*memory.Store)
+		c.Store = r
 	})
 	token := bearer(w.newToken(asAnn, `"name":"ci","role":"reader"`))
 	for _, path := range []string{"/v1/nodes", "/v1/x/me"} {

@@ -48,7 +48,7 @@ func listUncleanable(r *request) error {
 		}
 	}
 	var nodes []*node.Node
-	r.s.cfg.Reader.Nodes(after, func(n *node.Node) bool {
+	r.s.cfg.Store.Nodes(after, func(n *node.Node) bool {
 		if finds(r.who, n) && n.ProvisionState != node.Enroll { // such a node need not be complete yet
 			nodes = append(nodes, n)
 		}

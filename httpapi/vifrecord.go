@@ -46,7 +46,7 @@ func recordVIFs(r *request, n *node.Node) error {
 		}
 		vifs[place] = id
 	}
-	store := r.s.cfg.Reader
+	store := r.s.cfg.Store
 	updates, err := inventory.RecordVIFs(inventory.Around{
 		Node: n, Ports: persistence.Of[inventory.Port](store, n.UUID), Groups: persistence.Of[inventory.Portgroup](store, n.UUID),
 	}, vifs)

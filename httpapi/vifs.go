@@ -34,7 +34,7 @@ func vifRoutes() []route {
 func listVIFs(r *request, n *node.Node) error {
 	var ids []string
 	if r.s.cfg.Hardware.Drivers().Of(n, "network").VIFs { // others have none
-		ids = inventory.VIFs(persistence.Of[inventory.Port](r.s.cfg.Reader, n.UUID), persistence.Of[inventory.Portgroup](r.s.cfg.Reader, n.UUID))
+		ids = inventory.VIFs(persistence.Of[inventory.Port](r.s.cfg.Store, n.UUID), persistence.Of[inventory.Portgroup](r.s.cfg.Store, n.UUID))
 	}
 	b := appendList(append(r.buffer(), `{"vifs":`...), ids, func(b []byte, id string) []byte { return append(wire.AppendString(append(b, `{"id":`...), id), '}') })
 	r.json(http.StatusOK, append(b, '}'))

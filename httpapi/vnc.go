@@ -75,7 +75,7 @@ func (r *request) auditVNC(n *node.Node, action string, mayWrite bool) {
 
 // checkVNCToken returns the node that a token opens now, or nil.
 func (s *Server) checkVNCToken(uuid, token string) (n *node.Node, mayWrite bool) {
-	n, ok := s.cfg.Reader.Node(uuid)
+	n, ok := s.cfg.Store.Node(uuid)
 	if !ok || !n.ConsoleEnabled || !s.cfg.Hardware.Drivers().Of(n, "console").Graphical {
 		return nil, false
 	}

@@ -39,9 +39,6 @@ var watchedJobs = watch.Kind{Name: "x/bulk", Stored: persistence.KindJob, Fields
 
 // watchChanges is GET /v1/x/watch (P6).
 func watchChanges(r *request) error {
-	if r.s.cfg.Changes == nil {
-		return errNoRoute
-	}
 	t, err := r.topic()
 	if err != nil {
 		return err
@@ -80,14 +77,14 @@ func (r *request) openSocket() (*socket.Conn, error) {
 
 // position is the state of the conductor that watches and long polls follow.
 func (s *Server) position() watch.Position {
-	return watch.Position{Rev: s.cfg.Changes.Applied(), Placement: s.placement(), CutOff: s.replica.Silence() > s.cfg.StaleAfter, Leaving: s.leaving.Load()}
+	return watch.Position{Rev: s.cfg.Store.Applied(), Placement: s.placement(), CutOff: s.replica.Silence() > s.cfg.StaleAfter, Leaving: s.leaving.Load()}
 }
 
 // watchStart is the revision after which a watch begins. An EventSource resumes by Last-Event-ID and keeps its first URL.
 func (r *request) watchStart() (node.Rev, error) {
 	from, given := r.arg("from")
 	if from = cmp.Or(string(r.ctx.Request.Header.Peek("Last-Event-ID")), from); from == "" && !given {
-		return r.s.cfg.Changes.Applied(), nil
+		return r.s.cfg.Store.Applied(), nil
 	}
 	rev, err := strconv.ParseUint(from, 10, 64)
 	if err != nil {
@@ -169,10 +166,7 @@ func (r *request) authorizeWatch(k watch.Kind) error {
 
 // tellRevision sets HeaderRevision; it must come before the records are read.
 func (r *request) tellRevision() node.Rev {
-	if r.s.cfg.Changes == nil {
-		return 0
-	}
-	rev := r.s.cfg.Changes.Applied()
+	rev := r.s.cfg.Store.Applied()
 	r.header(HeaderRevision, strconv.FormatUint(uint64(rev), 10))
 	return rev
 }

@@ -232,7 +232,7 @@ func TestWatchOverWebSocket(t *testing.T) {
 }
 
 func TestFleetOf50000IsUnder3MB(t *testing.T) {
-	s := &shelf{}
+	s := newSliceStore(0)
 	for i := range 50_000 {
 		n := &node.Node{
 			UUID: fleetID(i), Name: fmt.Sprintf("ams-1-r%03d-n%02d", i/50, i%50), Maintenance: i%97 == 0, Fault: []string{node.FaultPower, ""}[min(1, i%97)],
@@ -243,7 +243,7 @@ func TestFleetOf50000IsUnder3MB(t *testing.T) {
 		}
 		s.nodes = append(s.nodes, n)
 	}
-	w := newWorld(t, func(c *httpapi.Config) { c.Reader = s })
+	w := newWorld(t, func(c *httpapi.Config) { c.Store = s })
 	a := w.want(200, "GET", "/v1/x/fleet", "", "Accept-Encoding: identity")
 	if len(a.text) > 3e6 || a.get("count") != 50_000.0 {
 		t.Errorf("%v nodes in %d bytes", a.get("count"), len(a.text))

@@ -246,8 +246,7 @@ func newWorld(t testing.TB, change ...func(*httpapi.Config)) *world {
 	w := &world{t: t, store: memory.New(memory.Options{}), audit: &bytes.Buffer{}, minor: "1.115"}
 	w.owner = &owner{store: w.store, policy: config.Defaults(builtin.Builtin().Policy())}
 	cfg := httpapi.Config{
-		Commands: w.owner, Reader: w.store, Usage: w.store, Drives: w.store, Hardware: hardware{}, Members: members{},
-		Changes: w.store, Placement: func() uint64 { return 1 },
+		Commands: w.owner, Store: w.store, Hardware: hardware{}, Members: members{}, Placement: func() uint64 { return 1 },
 		Logger: slog.New(slog.DiscardHandler), Audit: slog.New(slog.NewJSONHandler(w.audit, nil)),
 		ReadWait: 5 * time.Second, // the store in memory confirms at once, or refuses at once
 	}

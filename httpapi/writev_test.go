@@ -22,7 +22,7 @@ import (
 func TestListFromCacheEqualsEncodedList(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t)
-	uncached := newWorld(t, func(c *httpapi.Config) { c.Reader, c.Placement = w.store, nil })
+	uncached := newWorld(t, func(c *httpapi.Config) { c.Store, c.Placement = w.store, nil })
 	var ids []string
 	for range 45 {
 		ids = append(ids, w.create(`{"driver":"fake-hardware"}`))

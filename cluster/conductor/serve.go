@@ -50,21 +50,21 @@ func (c *Conductor) makeAPI() error {
 	c.telling.inner.Store(&notify.Encoder{Host: c.cfg.Name, Level: c.cfg.NotificationLevel, Format: c.cfg.NotificationFormat, Topics: c.cfg.Topics})
 	answers := newAPIAnswers()
 	api, err := newAPI(c.cfg, httpapi.Config{
-		Commands: entry{c}, Reader: &c.shelf, Usage: &c.shelf, Drives: &c.shelf, Health: c, Waits: c.waits, StartWait: c.startWait(),
+		Commands: entry{c}, Store: &c.shelf, Health: c, Waits: c.waits, StartWait: c.startWait(),
 		Metrics: c.metricsHandler(answers), Observe: answers.observe,
 		Dashboard: web.File, Hosts: c.cfg.APIHosts, Keys: c.signers.InUse, Place: c.cfg.UIPlace, Planner: enroll.Planner(c.catalog),
 		SetMemberState: admin.API(c.parts).SetMemberState, SyncInterval: c.syncInterval, VNC: c.cfg.VNC, Screen: c.hardware.screen, VIFs: &c.hardware,
 		Members:  &members{self: self, all: c.registered, alive: c.living, place: c.placement, policy: &c.cfg.Policy},
 		Hardware: &c.hardware, Resources: &c.resources, Discovery: c.cfg.Discovery, BIOSBootLoader: c.cfg.Direct.BIOSBootLoader, ImageFormats: c.cfg.Direct.Formats, Jobs: c.jobs,
 		Logger: c.log, TLS: c.cfg.limitedAPITLS(), PublicEndpoint: c.cfg.PublicEndpoint, Proxy: c.cfg.Proxy, Limits: c.cfg.APILimits,
-		Changes: &c.shelf, Placement: func() uint64 { return c.placement.View().Digest() },
+		Placement:   func() uint64 { return c.placement.View().Digest() },
 		RamdiskLogs: c.ramdiskLogs, Consoles: c.consoles, HasSerialLine: c.hardware.hasSerialLine, ConsoleAccess: c.cfg.ConsoleAccess,
 		TypeThroughShell: c.cfg.TypeThroughShell, AgentTLS: c.cfg.Direct.AgentTLS,
 		NameRequesters: c.cfg.Rabbit.Enabled(),
-		NamedImages:    &c.shelf, CacheState: c.cacheState, Baselines: c.baselines.Watcher, Problems: c.board,
+		CacheState:     c.cacheState, Baselines: c.baselines.Watcher, Problems: c.board,
 		Lookups:   selector.Lookups{"machine_health": func(n *node.Node) []string { return []string{c.board.HealthOf(n)} }},
 		Confirmed: c.confirmedAt, SensorHealth: c.sensorHealth,
-		Notifications: kept{&c.shelf, &c.telling}, Backups: &c.shelf, Compactor: &c.shelf, Secrets: c.keys, Cluster: admin.API(c.parts),
+		Notifications: kept{&c.shelf, &c.telling}, Compactor: &c.shelf, Secrets: c.keys, Cluster: admin.API(c.parts),
 		Doubts: doubts{&c.shelf}, Teardowns: teardownLimit{c}, Joins: c.sponsor(), NetworkTraits: c.cfg.NetworkTraits, Guards: &c.cfg.Guards, FailFlows: c.cfg.PreflightFailure == "fail",
 		SharedBMC:  func(n *node.Node, sees func(*node.Node) bool) string { return c.sharedBMCs.Warning(n, sees) },
 		AutoCleans: func(n *node.Node) bool { return c.fleet.AutoCleans(n) },
@@ -72,9 +72,8 @@ func (c *Conductor) makeAPI() error {
 		Preflight:  c.preflight(),
 		FullDisks:  c.fullDisks,
 		UserPeers:  c.userPeers, PolicyPeers: c.policyPeers,
-		TokenStore: &c.shelf, Lineage: c.lineage, Versions: versions{c}, DiskUsers: c.cfg.Direct.DiskUsers, LacksRamdisk: c.lacksRamdisk,
-		Receipts: &httpapi.Receipts{Store: &c.shelf, CreateJob: c.jobs.CreateOnce},
-		Holders:  func(n *node.Node, i node.Identity) []*node.Node { return c.sharedBMCs.Holders(n, i) },
+		Lineage: c.lineage, Versions: versions{c}, DiskUsers: c.cfg.Direct.DiskUsers, LacksRamdisk: c.lacksRamdisk,
+		Holders: func(n *node.Node, i node.Identity) []*node.Node { return c.sharedBMCs.Holders(n, i) },
 	})
 	if err != nil {
 		return err

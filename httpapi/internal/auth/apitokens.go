@@ -149,9 +149,6 @@ func (k *APITokens) authenticate(text string) (Caller, error) {
 	if !ok {
 		return Caller{}, tokenRefusal("The API token is incomplete or has extra characters. Copy it again.")
 	}
-	if k == nil {
-		return Caller{}, errUnknownToken
-	}
 	now := time.Now()
 	if err := k.replica.Confirm(); err != nil {
 		return Caller{}, err

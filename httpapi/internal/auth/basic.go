@@ -45,11 +45,11 @@ type BasicConfig struct {
 	SignOuts  *signouts.Registry
 	Logger    *slog.Logger
 
-	Tokens  *apitoken.Registry // nil = there are no API tokens
-	Replica Replica            // needed with Tokens
-	Cluster userfiles.Cluster  // needed with Tokens
+	Tokens  *apitoken.Registry
+	Replica Replica
+	Cluster userfiles.Cluster
 
-	Company sso.Settings     // without an issuer there is no company sign-in; with one it needs Tokens and the fields below
+	Company sso.Settings     // without an issuer there is no company sign-in; with one it needs People
 	People  *people.Registry // in the store of Tokens
 }
 
@@ -80,11 +80,9 @@ func Basic(c BasicConfig) (_ *Strategy, err error) {
 		}
 		s.Close = a.company.client.Close
 	}
-	if c.Tokens != nil {
-		a.tokens = &APITokens{Registry: c.Tokens, basic: b, company: a.company, replica: c.Replica, log: c.Logger}
-		s.UserFiles = userfiles.NewRegistry(c.Cluster, a.files, a.tokens.missingCreators)
-		a.tokens.userFiles = s.UserFiles
-	}
+	a.tokens = &APITokens{Registry: c.Tokens, basic: b, company: a.company, replica: c.Replica, log: c.Logger}
+	s.UserFiles = userfiles.NewRegistry(c.Cluster, a.files, a.tokens.missingCreators)
+	a.tokens.userFiles = s.UserFiles
 	s.APITokens, s.Company = a.tokens, a.company
 	return s, nil
 }

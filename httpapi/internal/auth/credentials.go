@@ -22,8 +22,8 @@ import (
 // accounts is the strategy http_basic. It hands each kind of credential to the method that knows it.
 type accounts struct {
 	passwords *basicSessions
-	tokens    *APITokens // nil = there are none
-	company   *Company   // nil = there is none
+	tokens    *APITokens
+	company   *Company // nil = there is none
 }
 
 // Authenticate implements Method. A token comes before a password, so that a script never gets the rights of a password that happens
@@ -86,7 +86,7 @@ func (a *accounts) byPassword(c Credentials) (Caller, error) {
 // lookup implements Strategy.Lookup. Besides users it knows "token:NAME".
 func (a *accounts) lookup(user string) (policy.Principal, bool) {
 	name, isToken := strings.CutPrefix(user, tokenPrefix)
-	if !isToken || a.tokens == nil {
+	if !isToken {
 		return a.passwords.basic.lookup(user, time.Now())
 	}
 	t := a.tokens.Find(name)

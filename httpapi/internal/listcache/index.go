@@ -62,7 +62,7 @@ type Query struct {
 	After   *node.Node // nil = from the start
 }
 
-// NewIndexes indexes the nodes of a replica. Without its change log, no index is used.
+// NewIndexes indexes the nodes of a replica.
 func NewIndexes(nodes func(after *node.Node, fn func(*node.Node) bool), changes persistence.ChangeLog) *Indexes {
 	all := map[string]*nodeIndex{"id": {compare: func(_, _ *node.Node) int { return 0 }}}
 	for _, f := range wire.Nodes.Fields {
@@ -156,7 +156,7 @@ func (all *Indexes) Walk(q Query, filter func(name string) (string, bool), fn fu
 		}
 	}
 	x := all.byKey[key]
-	if all.src.changes == nil || x == nil || key == "id" && !q.Desc {
+	if x == nil || key == "id" && !q.Desc {
 		return false
 	}
 	tree := x.current(&all.src)

@@ -20,7 +20,7 @@ import (
 	"ferrite/persistence"
 )
 
-// Site is what operations need of their conductor. httpapi.Config describes the fields of the same names.
+// Site is what operations need of their conductor. httpapi.Config describes the fields of the same names; Reader and Drives are its Store.
 type Site struct {
 	Commands  Commands
 	Reader    Reader

@@ -41,7 +41,7 @@ func (c Caller) Provision(ctx context.Context, n *node.Node, m node.SetProvision
 
 	size := driveSize(m.Configdrive)
 	switch {
-	case size < persistence.MinLarge || c.Drives == nil:
+	case size < persistence.MinLarge:
 		return c.start(ctx, n, m)
 	case c.Meta.DryRun:
 		m.Configdrive = node.Large{Size: size}

@@ -28,15 +28,12 @@ type Store interface {
 	ReadIndex(context.Context) (node.Rev, error)
 }
 
-// Catalog is the named images in a store. Without a store it is empty.
+// Catalog is the named images in a store.
 type Catalog struct{ Store Store }
 
 type byName = map[string]entry
 
 func (c Catalog) read() (byName, error) {
-	if c.Store == nil {
-		return nil, nil
-	}
 	record, _ := c.Store.Get(fact.Images.Key())
 	all, err := fact.Decode[byName](record)
 	return *all, err

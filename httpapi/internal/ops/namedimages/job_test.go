@@ -30,7 +30,7 @@ func TestAJobKeepsTheImageThatItsNameHad(t *testing.T) {
 	assert.JSONEq(t, `{"target": "active", "deployment": {"image": "file:///1.raw", "hostname": "{name}"}, "found": {"name": "os", "user": "debian"}}`, body)
 	assert.Equal(t, &instance.Found{Name: "os", User: "debian"}, PinnedIn([]byte(body)))
 
-	retried, err := Catalog{}.Pin(body)
+	retried, err := Catalog{fixed{images: "{}"}}.Pin(body)
 	require.NoError(t, err)
 	assert.Equal(t, body, retried)
 

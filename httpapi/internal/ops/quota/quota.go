@@ -30,15 +30,14 @@ type Quota struct {
 	pending map[string]int // by project: the growth of its requests under way
 }
 
-// New returns a quota with a bound in bytes. Without a store or a bound, it admits everything.
+// New returns a quota with a bound in bytes. Without a bound, it admits everything.
 func New(store persistence.UsageReader, bound int64) *Quota {
 	return &Quota{store: store, bound: int(bound), pending: map[string]int{}}
 }
 
 // Reserve holds room for a request with which a project adds some weight to an account.
 func (q *Quota) Reserve(project string, account persistence.Account, growth int) (release func(), err error) {
-	unbounded := q.store == nil || q.bound == 0
-	if unbounded || growth <= 0 {
+	if q.bound == 0 || growth <= 0 {
 		return func() {}, nil
 	}
 
