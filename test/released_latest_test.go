@@ -139,7 +139,7 @@ func TestReleasedMachinesAndPersonsAreRemembered(t *testing.T) { // L1, A9, A10
 	require.NoError(t, os.WriteFile(rules, []byte("roles: [{group: ops, role: operator}, {group: staff, role: reader}]"), 0o600))
 
 	s := openInPlace(t, filepath.Join(data, "rack"), "--cluster-key-file", filepath.Join(data, "rack.key"),
-		"--config", filepath.Join(data, "etc", "ironic.conf"), "--prefer-real-interfaces=false",
+		"--config", filepath.Join(data, "etc", "ironic.conf"), "--accept-ironic-options", "--prefer-real-interfaces=false",
 		"--auth-strategy", "http_basic", "--htpasswd-file", users,
 		"--oidc-issuer", "http://127.0.0.1:20065", "--oidc-client-id", "ferrite", "--oidc-roles-file", rules,
 		"--oidc-session-lifetime", "438000h", "--oidc-token-grace", "438000h")
@@ -168,7 +168,7 @@ func TestReleasedDisksAndHoldsAreRemembered(t *testing.T) { // L1
 	require.NoError(t, os.WriteFile(file, fmt.Appendf(nil, absentRabbit, freePort(t, "tcp")), 0o600))
 
 	s := openInPlace(t, filepath.Join(data, "shop"), "--cluster-key-file", filepath.Join(data, "shop.key"),
-		"--config", file, "--prefer-real-interfaces=false", "--auth-strategy", "noauth", "--notification-level", "info")
+		"--config", file, "--accept-ironic-options", "--prefer-real-interfaces=false", "--auth-strategy", "noauth", "--notification-level", "info")
 	same(t, "0.6.0-shop.json", func() map[string]any {
 		all := s.whole()
 		for _, target := range []string{"rebuild", "deleted"} {

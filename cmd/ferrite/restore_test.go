@@ -47,9 +47,8 @@ func TestRestoreTakesMissingFlagsFromConfig(t *testing.T) {
 	require.NoError(t, os.WriteFile("ironic.conf", []byte("[DEFAULT]\nhost = c1\n"), 0o600))
 	require.NoError(t, os.WriteFile("ironic.conf.d/own.conf", []byte("[DEFAULT]\ndata_dir = f\nnats_listen = 127.0.0.1:1\ncluster_key_file = k\n"), 0o600))
 	out := transcript("restore b --config ironic.conf")
-	assert.Regexp(t, "nats_listen .* --accept-config-files", out)
 	assert.Contains(t, out, "serve --config ironic.conf --data-dir f --cluster-key-file k --name c1\n")
-	assert.Contains(t, out, "add --accept-config-files and --accept-ironic-options")
+	assert.Contains(t, out, "start once with --accept-ironic-options")
 
 	const both = "--config ironic.conf --config ironic.conf.d/own.conf --data-dir g"
 	assert.Contains(t, succeeds(t, "restore b "+both), "serve "+both+" --cluster-key-file k --name c1\n")

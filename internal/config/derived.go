@@ -27,8 +27,7 @@ func (c *Config) IssuesAPICertificate() bool {
 	return c.Bool("api_tls_auto") && c.String("api_tls_cert") == ""
 }
 
-// AllGiven returns the settings that were set anywhere, by key. It includes passwords. Dormant settings are left out, because a
-// conductor of 0.5.0 would refuse their keys in the file of a join.
+// AllGiven returns the settings that were set anywhere, by key, except dormant ones. It includes passwords.
 func (c *Config) AllGiven() map[string]string {
 	all := map[string]string{}
 	for _, o := range Options {
@@ -37,6 +36,30 @@ func (c *Config) AllGiven() map[string]string {
 		}
 	}
 	return all
+}
+
+// isDormant reports whether a setting comes from Ironic's file, and is for a broker or a catalog that is not in use. Most such files
+// have these logins, which a new member must not get without need.
+func (c *Config) isDormant(o Option) bool {
+	if !o.Late || !c.get(o.Key).isIronics() {
+		return false
+	}
+
+	switch group, _, _ := strings.Cut(o.Key, "."); group {
+	case catalog:
+		return !c.calls(catalog)
+	case "oslo_messaging_notifications", "oslo_messaging_rabbit", "transport_url", "control_exchange":
+		return !sendsToRabbit(c)
+	default:
+		return false
+	}
+}
+
+// BrokerIsOptional reports whether a conductor starts although its settings for RabbitMQ are unusable. That holds if Ironic's sources
+// ask for the broker, because earlier releases started with them, and for a conductor that has taken them over in a join.
+func (c *Config) BrokerIsOptional() bool {
+	v := c.get("oslo_messaging_notifications.driver")
+	return v.isIronics() || v.inherited
 }
 
 // OnlySocket reports whether the API has a Unix socket and no port. The proxy in front of it usually has that port, and checks the logins.

@@ -45,11 +45,7 @@ func (c *Config) freePort(port int) string {
 // chosen reports whether a setting was given under its own name.
 func (c *Config) chosen(key string) bool { return c.Given(key) && !c.get(key).translated }
 
-func (c *Config) usesKeystone() bool {
-	return c.String("auth_strategy") == "keystone" || c.leavesKeystoneOut()
-}
-
-func (c *Config) hasCatalog() bool { return c.usesKeystone() && c.String(catalog+".auth_url") != "" }
+func (c *Config) hasCatalog() bool { return usesKeystone(c) && c.String(catalog+".auth_url") != "" }
 
 func (c *Config) setsDHCPOptions() bool {
 	return callsNeutron(c) && c.String("dhcp.dhcp_provider") == "neutron"
@@ -78,7 +74,7 @@ func (c *Config) apiGap() []Gap {
 	}
 
 	switch {
-	case c.usesKeystone() && !c.chosen("auth_strategy"):
+	case usesKeystone(c) && !c.chosen("auth_strategy"):
 		gap.lines = append(gap.lines, ownLine("auth_strategy", "keystone"))
 	case c.String("auth_strategy") == "noauth":
 		gap.manual = true

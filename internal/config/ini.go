@@ -118,7 +118,7 @@ func (c *Config) expand(e entry, o Option, budget *int) (text string, err error)
 				return value
 			}
 			preset := presetOf(name)
-			if preset != "" && c.reading == AsIronic && *budget > 0 {
+			if preset != "" && *budget > 0 {
 				return preset
 			}
 		}

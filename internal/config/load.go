@@ -25,23 +25,13 @@ type Config struct {
 	files       []string // the names of those that were read, weakest first
 	ironicFiles []string // those of them that have Ironic's format
 	peers       value    // join, as the file of a join by token has it
-	held        []string // see HoldsFiles
-
-	reading    Reading  // the one that is in force
-	waiting    []string // about what HoldReading has kept from taking effect
-	recent     []string // see HeldRecent
-	fromIronic bool     // see FromIronic
-
-	written     map[string][]entry // all lines and variables of Ironic's sources, by option
-	moreErasure []string           // see MoreErasure
+	fromIronic  bool     // see FromIronic
 
 	ironic   map[string]entry // all that was given under Ironic's names, by key in lower case
 	others   []entry          // those of them that translate judges, in order
 	used     map[string]bool  // the keys of those that have had an effect
 	taken    []string         // see Taken
 	withheld []string         // about those that were not applied, for safety
-
-	openLoopback bool // see Reader
 }
 
 // byDefault is the source of an unset value.
@@ -64,12 +54,7 @@ func (v value) isIronics() bool { return v.ironic || v.translated }
 // Load reads all sources, weakest first, and returns every error that it finds, joined. env is like os.Environ; flags may
 // be nil; a later file overrides an earlier one. The options' relations to one another are checked once each value is good.
 func Load(flags *pflag.FlagSet, env []string, files ...File) (*Config, error) {
-	return Reader{}.Load(flags, env, files...)
-}
-
-// Load is the function Load with this Reader.
-func (r Reader) Load(flags *pflag.FlagSet, env []string, files ...File) (*Config, error) {
-	c, err := r.Read(flags, env, files...)
+	c, err := Read(flags, env, files...)
 	if err != nil {
 		return nil, err
 	}
@@ -82,22 +67,7 @@ func (r Reader) Load(flags *pflag.FlagSet, env []string, files ...File) (*Config
 
 // Read is Load without the relations, for settings that are still incomplete.
 func Read(flags *pflag.FlagSet, env []string, files ...File) (*Config, error) {
-	return Reader{}.Read(flags, env, files...)
-}
-
-// Read is the function Read with this Reader.
-func (r Reader) Read(flags *pflag.FlagSet, env []string, files ...File) (*Config, error) {
-	c, err := r.read(flags, env, files)
-	if err != nil {
-		return nil, err
-	}
-	return c, nil
-}
-
-// read returns the good values also beside an error.
-func (r Reader) read(flags *pflag.FlagSet, env []string, files []File) (*Config, error) {
 	c := &Config{values: map[string]value{}, ignored: map[string]value{}, ironic: map[string]entry{}, used: map[string]bool{}}
-	c.reading, c.openLoopback = r.Reading, r.OpenLoopback
 	var all []error
 	for _, o := range Options {
 		all = append(all, c.set(o, o.Default, byDefault))
@@ -107,16 +77,14 @@ func (r Reader) read(flags *pflag.FlagSet, env []string, files []File) (*Config,
 	all = append(all, c.flags(flags)...)
 	all = append(all, c.translate()...)
 	all = append(all, c.judgeFlaws()...)
-	if r.HoldRecent {
-		c.holdRecent()
+	if err := errors.Join(all...); err != nil {
+		return nil, err
 	}
-	if r.Reading == Before060 {
-		c.forgetLate()
-	}
+
 	if c.peers.text != "" && c.JoinsByURL() {
 		c.values["join"] = c.peers
 	}
-	return c, errors.Join(all...)
+	return c, nil
 }
 
 // set stores one value, overriding weaker sources.

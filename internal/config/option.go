@@ -44,7 +44,7 @@ type Option struct {
 	Note    string // accepted, but has no effect here, and why
 	Exact   bool   // for a String: keep leading and trailing blanks from a file
 	Lenient bool   // a bad line of an INI file is only noted, because earlier releases ignored the option
-	Late    bool   // releases before 0.6.0 ignored it in Ironic's files
+	Late    bool   // in Ironic's files, it counts only where Ironic reads it
 	OptIn   bool   // for an Int: its field is zero unless it is given; Default only shows Ironic's value
 }
 

@@ -19,7 +19,7 @@ func (c *Config) resolve(entries []entry) (counting []entry) {
 	for _, e := range entries {
 		key := strings.ToLower(e.key)
 		o := findIronic(key)
-		if o != nil && c.reading == AsIronic {
+		if o != nil {
 			key = o.key()
 		}
 		if rivals[key] == nil {
@@ -27,7 +27,6 @@ func (c *Config) resolve(entries []entry) (counting []entry) {
 		}
 		rivals[key] = append(rivals[key], e)
 	}
-	c.written = rivals
 
 	for _, key := range order {
 		counting = append(counting, c.choose(findIronic(key), rivals[key])...)
@@ -39,7 +38,7 @@ func (c *Config) resolve(entries []entry) (counting []entry) {
 // choose returns what counts of the entries for one option: that of the files, and then that of a variable. Both are needed, because a
 // variable gives way to YAML. o is nil for a name that Ironic does not have.
 func (c *Config) choose(o *ironicOption, rivals []entry) []entry {
-	if o != nil && o.fate != isMoot && c.reading == AsIronic {
+	if o != nil && o.fate != isMoot {
 		rivals = c.inPlace(o, rivals)
 	}
 	inFiles := slices.DeleteFunc(slices.Clone(rivals), entry.isVariable)
@@ -48,9 +47,6 @@ func (c *Config) choose(o *ironicOption, rivals []entry) []entry {
 		return slices.Concat(ofLastFile(inFiles), variables)
 	}
 
-	if c.reading == Before060 && o.key() != "inspector.pci_device_alias" {
-		inFiles = ofLastFile(inFiles)
-	}
 	var chosen []entry
 	for _, group := range [][]entry{inFiles, variables} {
 		if len(group) > 0 {
@@ -84,6 +80,12 @@ func ofLastFile(entries []entry) []entry {
 	return slices.DeleteFunc(slices.Clone(entries), func(e entry) bool { return e.file != entries[len(entries)-1].file })
 }
 
+// choosesErasure has the settings that decide whether and how disks are erased.
+var choosesErasure = keys("automated_clean clean_step_priority_override api.disallow_clean_steps " +
+	"deploy.allow_unmatched_skip_block_devices deploy.erase_devices_priority deploy.erase_devices_metadata_priority " +
+	"automated_cleaning_step_source automated_cleaning_runbook automated_cleaning_runbook_by_resource_class " +
+	"automated_cleaning_runbook_from_node")
+
 // inPlace returns the entries that Ironic would read, weakest first, and warns of the others. If it would read none, those that name a
 // setting of Ferrite's still count, as they always have. But such a line must not decide whether disks are erased.
 func (c *Config) inPlace(o *ironicOption, rivals []entry) []entry {
@@ -91,7 +93,7 @@ func (c *Config) inPlace(o *ironicOption, rivals []entry) []entry {
 	isRead := func(e entry) bool {
 		return e.place == places[0] || !e.isVariable() && slices.Contains(places, e.place)
 	}
-	strayCounts := !slices.ContainsFunc(rivals, isRead) && !choosesErasure(o.key())
+	strayCounts := !slices.ContainsFunc(rivals, isRead) && !slices.Contains(choosesErasure, o.key())
 
 	var kept []entry
 	for _, e := range rivals {
@@ -101,7 +103,7 @@ func (c *Config) inPlace(o *ironicOption, rivals []entry) []entry {
 			kept = append(kept, e)
 		case o.fate != isHonored:
 			c.notes = append(c.notes, stray)
-		case strayCounts && wasRead(e.key):
+		case strayCounts && countsAstray(e.key):
 			kept = append(kept, e)
 			c.losses = append(c.losses, stray+". It applies here all the same: move it there, or remove it")
 		default:
@@ -116,15 +118,15 @@ func (c *Config) inPlace(o *ironicOption, rivals []entry) []entry {
 	return kept
 }
 
-// wasRead reports whether releases before 0.6.0 took a key from Ironic's files.
-func wasRead(key string) bool {
+// countsAstray reports whether a key may count in a place where Ironic ignores it.
+func countsAstray(key string) bool {
 	o, ours := Find(strings.ToLower(key))
 	return ours && !o.Late || hasCounterpart(key)
 }
 
 // renamed gives an entry with a former name the present one, unless a row of counterparts takes it as it is.
 func (c *Config) renamed(o *ironicOption, e entry) entry {
-	if c.reading == Before060 || strings.EqualFold(e.key, o.key()) || hasCounterpart(e.key) {
+	if strings.EqualFold(e.key, o.key()) || hasCounterpart(e.key) {
 		return e
 	}
 

@@ -19,7 +19,7 @@ const (
 )
 
 // PolicyFiles returns the policy files that Ironic would read, weakest first. As in Ironic, a missing file or folder is left out.
-// There are none while they are held. The error is that of a folder which cannot be listed.
+// The error is that of a folder which cannot be listed.
 func (c *Config) PolicyFiles() (paths []string, err error) {
 	main := c.locate(policyFile, c.String(policyFile))
 	if main == "" && c.String(policyFile) != "" && !c.Given(policyFile) {
@@ -75,10 +75,9 @@ func (c *Config) UnreadPolicy() (failures, warnings []string) {
 		warnings = append(warnings, link+" is a link that leads nowhere, so no rules from there apply: correct or remove it")
 	}
 
-	isHeld := c.String(policyFile) == "" && !c.Given(policyFile)
 	for _, name := range []string{"policy.yml", "policy.json"} {
 		path := c.unreadBeside(name, read)
-		if path != "" && !isHeld {
+		if path != "" {
 			warnings = append(warnings, path+" is not read: if its rules should apply, name it in "+policyFile)
 		}
 	}

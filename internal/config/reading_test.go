@@ -4,8 +4,6 @@
 package config
 
 import (
-	"os"
-	"path/filepath"
 	"strings"
 	"testing"
 
@@ -13,19 +11,8 @@ import (
 	"github.com/stretchr/testify/require"
 )
 
-func heldBack(t *testing.T, env []string, files ...File) *Config {
-	t.Helper()
-	c, err := Load(nil, env, files...)
-	require.NoError(t, err)
-	before, err := Reader{Reading: Before060}.Load(nil, env, files...)
-	require.NoError(t, err)
-
-	c.HoldReading(before)
-	return c
-}
-
-// In each row, a bar separates the files. now is the value on a new data folder, and kept that on one of 0.5.0.
-func TestFilesAreReadAsInIronicUnlessThatChangesARunningSite(t *testing.T) {
+// In each row, a bar separates the files.
+func TestFilesAreReadAsInIronic(t *testing.T) {
 	const (
 		override   = "clean_step_priority_override"
 		priorities = "[conductor]\n" + override + " = "
@@ -33,65 +20,45 @@ func TestFilesAreReadAsInIronicUnlessThatChangesARunningSite(t *testing.T) {
 		driver     = "oslo_messaging_notifications.driver"
 		inspect    = "enabled_inspect_interfaces"
 	)
-	for _, row := range []struct{ files, env, key, now, kept, warns string }{
-		{priorities + "deploy.erase_devices:0|" + priorities + "raid.a:0", "", override, "deploy.erase_devices:0,raid.a:0", "raid.a:0", ""},
-		{priorities + "deploy.erase_devices:9|" + priorities, "", override, "deploy.erase_devices:9", "", ""},
-		{priorities + "raid.a:1|" + priorities + "raid.a:0", "", override, "raid.a:1,raid.a:0", "raid.a:1,raid.a:0", ""},
-		{priorities + "raid.a : 1\n" + priorities + "raid.b:0", "", override, "raid.a:1,raid.b:0", "raid.a:1,raid.b:0", ""},
+	for _, row := range []struct{ files, env, key, want, warns string }{
+		{priorities + "deploy.erase_devices:0|" + priorities + "raid.a:0", "", override, "deploy.erase_devices:0,raid.a:0", ""},
+		{priorities + "deploy.erase_devices:9|" + priorities, "", override, "deploy.erase_devices:9", ""},
+		{priorities + "raid.a:1|" + priorities + "raid.a:0", "", override, "raid.a:1,raid.a:0", ""},
+		{priorities + "raid.a : 1\n" + priorities + "raid.b:0", "", override, "raid.a:1,raid.b:0", ""},
 
-		{"[DEFAULT]\nautomated_clean = false", "", "automated_clean", "true", "false", "only as automated_clean in [conductor]"},
-		{"[conductor]\nAutomated_Clean = false", "", "automated_clean", "true", "false", "does not count"},
-		{"[conductor]\nautomated_clean = false", "OS_DEFAULT__AUTOMATED_CLEAN=true", "automated_clean", "false", "true", "does not count"},
-		{"[conductor]\nnode_history = false|[DEFAULT]\nnode_history = true", "", "node_history", "false", "true", "does not count"},
-		{"[conductor]\nauth_strategy = keystone", "", "auth_strategy", "keystone", "keystone", "applies here"},
-		{"[DEFAULT]\ndeploy_kernel = http://a/k", "", "deploy_kernel", "http://a/k", "http://a/k", "applies here"},
-		{"[DEFAULT]\nboot_listen = :1", "", "boot_listen", ":1", ":1", ""},
-		{"[conductor]\nboot_listen = :1", "OS_DEFAULT__BOOT_LISTEN=:2", "boot_listen", ":2", ":2", ""},
+		{"[DEFAULT]\nautomated_clean = false", "", "automated_clean", "true", "only as automated_clean in [conductor]"},
+		{"[conductor]\nAutomated_Clean = false", "", "automated_clean", "true", "does not count"},
+		{"[conductor]\nautomated_clean = false", "OS_DEFAULT__AUTOMATED_CLEAN=true", "automated_clean", "false", "does not count"},
+		{"[conductor]\nnode_history = false|[DEFAULT]\nnode_history = true", "", "node_history", "false", "does not count"},
+		{"[conductor]\nauth_strategy = keystone", "", "auth_strategy", "keystone", "applies here"},
+		{"[DEFAULT]\ndeploy_kernel = http://a/k", "", "deploy_kernel", "http://a/k", "applies here"},
+		{"[DEFAULT]\nboot_listen = :1", "", "boot_listen", ":1", ""},
+		{"[conductor]\nboot_listen = :1", "OS_DEFAULT__BOOT_LISTEN=:2", "boot_listen", ":2", ""},
 
-		{"[conductor]\nsync_power_state_interval = -1", "", "sync_power_state_interval", "0s", "0s", ""},
-		{"[conductor]\nheartbeat_interval = 0", "", "heartbeat_interval", "10s", "10s", ""},
-		{"[deploy]\nerase_devices_priority = 0|[deploy]\nerase_devices_priority =", "", "deploy.erase_devices_priority", "10", "10", ""},
-		{"[DEFAULT]\nhost = a\nhost = b", "", "name", "b", "b", ""},
-		{"[DEFAULT]\ndefault_inspect_interface = inspector", "", "default_inspect_interface", "agent", "agent", "do not carry over"},
-		{"[DEFAULT]\n" + inspect + " = inspector,fake", "", inspect, "fake,agent", "inspector,fake", "taken as agent"},
-		{"[DEFAULT]\nnotification_topics = a", "", "oslo_messaging_notifications.topics", "a", "notifications", ""},
-		{"[service_catalog]\nendpoint_override = http://a:${api.port}", "", "agent_api_url", "http://a:6385", "", ""},
+		{"[conductor]\nsync_power_state_interval = -1", "", "sync_power_state_interval", "0s", ""},
+		{"[conductor]\nheartbeat_interval = 0", "", "heartbeat_interval", "10s", ""},
+		{"[deploy]\nerase_devices_priority = 0|[deploy]\nerase_devices_priority =", "", "deploy.erase_devices_priority", "10", ""},
+		{"[DEFAULT]\nhost = a\nhost = b", "", "name", "b", ""},
+		{"[DEFAULT]\ndefault_inspect_interface = inspector", "", "default_inspect_interface", "agent", "do not carry over"},
+		{"[DEFAULT]\n" + inspect + " = inspector,fake", "", inspect, "fake,agent", "taken as agent"},
+		{"[DEFAULT]\nnotification_topics = a", "", "oslo_messaging_notifications.topics", "a", ""},
+		{"[service_catalog]\nendpoint_override = http://a:${api.port}", "", "agent_api_url", "http://a:6385", ""},
 
-		{keystone + "[keystone_authtoken]\ninsecure = True", "", "keystone_authtoken.insecure", "true", "false", ""},
-		{keystone + "[oslo_policy]\nenforce_new_defaults = false", "", "oslo_policy.enforce_new_defaults", "false", "true", ""},
-		{"[api]\nunix_socket = /s", "", "api.unix_socket", "/s", "", ""},
-		{"[service_catalog]\nauth_url = http://k", "", "service_catalog.auth_url", "http://k", "", ""},
-		{"[oslo_messaging_notifications]\ndriver = messagingv2\ndriver = noop", "", driver, "messagingv2,noop", "", ""},
-		{"", "OS_OSLO_MESSAGING_NOTIFICATIONS__DRIVER=messaging", driver, "messaging", "", ""},
-		{"[DEFAULT]\ntransport_url = rabbit://a", "", "transport_url", "rabbit://a", "rabbit://a", ""},
-		{"[DEFAULT]\ntransport_url = rabbit://a|" + driver + ": messaging", "", "transport_url", "rabbit://a", "rabbit://a", ""},
+		{keystone + "[keystone_authtoken]\ninsecure = True", "", "keystone_authtoken.insecure", "true", ""},
+		{keystone + "[oslo_policy]\nenforce_new_defaults = false", "", "oslo_policy.enforce_new_defaults", "false", ""},
+		{"[api]\nunix_socket = /s", "", "api.unix_socket", "/s", ""},
+		{"[service_catalog]\nauth_url = http://k", "", "service_catalog.auth_url", "http://k", ""},
+		{"[oslo_messaging_notifications]\ndriver = messagingv2\ndriver = noop", "", driver, "messagingv2,noop", ""},
+		{"", "OS_OSLO_MESSAGING_NOTIFICATIONS__DRIVER=messaging", driver, "messaging", ""},
+		{"[DEFAULT]\ntransport_url = rabbit://a", "", "transport_url", "rabbit://a", ""},
+		{"[DEFAULT]\ntransport_url = rabbit://a|" + driver + ": messaging", "", "transport_url", "rabbit://a", ""},
 	} {
 		env, files := []string{row.env}, several(strings.Split(row.files, "|")...)
 		c, err := Load(nil, env, files...)
 		require.NoError(t, err, row.files)
-		assert.Equal(t, row.now, c.String(row.key), row.files)
+		assert.Equal(t, row.want, c.String(row.key), row.files)
 		assert.Contains(t, strings.Join(c.Losses(), "\n"), row.warns, row.files)
 		assert.Equal(t, row.warns == "", len(c.Losses()) == 0, "%s: %v", row.files, c.Losses())
-
-		c = heldBack(t, env, files...)
-		assert.Equal(t, row.kept, c.String(row.key), row.files)
-		assert.Equal(t, row.kept != row.now, len(c.Held()) > 0, "%s: %v", row.files, c.Held())
-	}
-}
-
-func TestAPolicyBesideIronicsFileIsHeld(t *testing.T) {
-	for _, name := range keys("policy.yaml policy.json policy.d/a") {
-		dir := t.TempDir()
-		file := File{Name: filepath.Join(dir, "ironic.conf"), INI: true}
-		require.NoError(t, os.Mkdir(filepath.Join(dir, "policy.d"), 0o700))
-		assert.Empty(t, heldBack(t, nil, file).Held())
-
-		require.NoError(t, os.WriteFile(filepath.Join(dir, name), []byte("{"), 0o600))
-		c := heldBack(t, nil, file)
-		paths, err := c.PolicyFiles()
-		require.NoError(t, err)
-		assert.Empty(t, paths)
-		assert.Contains(t, strings.Join(c.Held(), "\n"), name+" is not applied yet")
 	}
 }
 
@@ -103,4 +70,5 @@ func TestOnlyABrokerInUseIsPassedOnToNewMembers(t *testing.T) {
 	const file = "[DEFAULT]\ntransport_url = rabbit://a\n[oslo_messaging_notifications]\ndriver = "
 	assert.NotContains(t, loadSeveral(t, file+"noop").AllGiven(), "transport_url")
 	assert.Contains(t, loadSeveral(t, file+"messagingv2").AllGiven(), "transport_url")
+	assert.NotContains(t, loadSeveral(t, "[service_catalog]\npassword = p").AllGiven(), "service_catalog.password")
 }

@@ -13,11 +13,20 @@ import (
 // behave like Ironic, or "" if there is none.
 var siteDefaults = map[string]func(*Config) string{
 	"api.host_ip":               func(*Config) string { return "" }, // only apiGap may open the API
-	"auth_strategy":             named("keystone", (*Config).usesKeystone),
+	"auth_strategy":             named("keystone", usesKeystone),
 	"console.socat_address":     myIP,
 	"default_console_interface": onlyConsole,
 	"default_deploy_interface":  named("autodetect", canDetect),
 	"pxe.tftp_server":           myIP,
+}
+
+func named(value string, applies func(*Config) bool) func(*Config) string {
+	return func(c *Config) string {
+		if applies(c) {
+			return value
+		}
+		return ""
+	}
 }
 
 // IronicDefaults returns the lines that restore those defaults of Ironic which this site would miss, once its Gaps are

@@ -5,9 +5,12 @@ package config
 
 import "slices"
 
-// lateOptions are the options of Ironic's that releases before 0.6.0 ignored in its files.
+// lateOptions are the options of Ironic's that early releases ignored in its files. Sites have run with bad or misplaced lines for
+// them, so a bad line is only noted, and a misplaced one does not count.
 var lateOptions = []Option{
 	{Key: "keystone_authtoken.insecure", Kind: Bool, Default: "false", Help: "do not check Keystone's certificate; keystone_authtoken.cafile is safer"},
+
+	{Key: "deploy.ramdisk_image_download_source", Kind: Enum, Default: "http", Allowed: []string{"http", "local", "swift"}, Help: "where BMCs get a ready-made ISO image: http = from its URL, local = from the conductors' cache, if boot_listen is set; swift is treated as http"},
 
 	{Key: "api.unix_socket", Kind: String, Help: "Unix socket at which the API is served to a proxy on the same host; no port is opened then, unless api_listen is set too (default: none)"},
 	{Key: "api.unix_socket_mode", Kind: String, Help: "its permissions in octal, like 0660 (default: by the umask)"},
@@ -60,7 +63,7 @@ func catalogOptions() []Option {
 }
 
 func init() {
-	for _, o := range slices.Concat(lateOptions, catalogOptions(), recentOptions) {
+	for _, o := range slices.Concat(lateOptions, catalogOptions()) {
 		o.Late = true
 		o.Lenient = true
 		Options = append(Options, o)

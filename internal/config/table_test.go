@@ -135,35 +135,17 @@ Where an ironic.conf leaves these options out, Ferrite does not behave like the 
 ` + differing() + `
 ## After an upgrade
 
-Nothing waits at a new site. A new member holds back what any running member does, and a restored folder what the conductor of its backup did.
-Backups of releases before 0.7.0 record no confirmation.
+Releases before 0.7.0 ignored or misread parts of Ironic's files and variables. So a conductor that has those **does not start on the data folder or the restored backup of such a release
+until you confirm them**, and neither does a new member beside a conductor of 0.9.0 that still holds them back. This does not concern a site that began later, or has confirmed them all.
+"ferrite config check --data-dir" tells you beforehand. Review what applies once you confirm:
 
-### From a release before 0.7.0
+* ironic.conf.d, and every --config but the last. Several YAML files need the confirmation too, on a folder from before 0.5.0.
+* **what is erased**: a line in the wrong section no longer turns cleaning off, and cleaning priorities in several files add up
+* **who may sign in**: policy files, ` + "`[oslo_policy]`" + ` and ` + "`keystone_authtoken.insecure`" + `. ` + "`[keystone_authtoken]`" + ` without auth_strategy means Keystone, also on loopback.
+* Ironic's choice of interfaces for new nodes, notifications to RabbitMQ, ` + "`api.unix_socket`" + `, the agents' URL from ` + "`[service_catalog]`" + `, and ` + "`deploy.ramdisk_image_download_source`" + `
 
-A file with [keystone_authtoken] and without auth_strategy means Keystone. On the data folders and backups of those releases,
-an API on loopback stays without a sign-in until you set auth_strategy. A new member always asks for it.
-
-There, Ironic's line for deploy.ramdisk_image_download_source waits too, with a warning. To confirm it, start once with its value as a flag.
-
-### From a release before 0.6.0
-
-Those releases ignored parts of Ironic's files and variables. On their data folders, the following waits until you start the conductor once with
-` + "`--accept-ironic-options`" + `. Until then, the start, "ferrite doctor" and "ferrite config check --data-dir" warn of it.
-
-* policy files, the other options of ` + "`[oslo_policy]`" + `, and ` + "`keystone_authtoken.insecure`" + `
-* notifications to RabbitMQ
-* ` + "`api.unix_socket`" + `, and the agents' URL from ` + "`[service_catalog]`" + `
-* every setting whose lines now give another value, such as cleaning priorities in several files, or a line in the wrong section
-
-An error in what waits does not stop the conductor. To find it beforehand, pass the flag to "ferrite config check".
-A start at which nothing waits counts as the confirmation, which is the file all-ironic-options in the data folder.
-
-### From a release before 0.5.0
-
-Those releases read only the last file that was named. On their data folders, the other files
-cannot turn erasing on, or change the drivers, the conductor's name and group, its addresses or its sign-in. Those values stay as they were, with a warning, until you start the
-conductor once with ` + "`--accept-config-files`" + `. Until then, files with an error are left out too, except where they turn erasing off.
-A start at which no value waits counts as that confirmation. It leaves the file all-config-files in the data folder.
+Then start each conductor once with ` + "`--accept-ironic-options`" + `. For the service, run ` + "`systemctl set-environment FERRITE_ACCEPT_IRONIC_OPTIONS=true`" + ` before that start.
+The data folder and its backups keep the confirmation. If the folder has the file all-ironic-options already, the setting does not count in a file, where it may be left from an earlier upgrade.
 `
 
 // differing lists the defaults that are not Ironic's.

@@ -131,18 +131,9 @@ func (c *Config) leavesKeystoneOut() bool {
 	return (v.ironic || v.translated) && v.text != "" && !c.Given("auth_strategy") && !c.Bool("insecure")
 }
 
-// IgnoresKeystone reports whether the API has no sign-in only because of Reader.OpenLoopback.
-func (c *Config) IgnoresKeystone() bool { return c.leavesKeystoneOut() }
-
-// impliedKeystone gives such a file Ironic's default. On loopback, earlier releases served it without authentication,
-// and the clients of their sites must keep working.
+// impliedKeystone gives such a file Ironic's default.
 func (c *Config) impliedKeystone() {
-	switch {
-	case !c.leavesKeystoneOut():
-	case c.openLoopback && Loopback(c.String("api_listen")):
-		c.notes = append(c.notes, "[keystone_authtoken] has no effect: on the data folder of a release before 0.7.0, "+
-			"auth_strategy is noauth on loopback. Set it to keystone, above all if a proxy leads to the API")
-	default:
+	if c.leavesKeystoneOut() {
 		c.values["auth_strategy"] = value{text: "keystone", source: c.get("keystone_authtoken.auth_url").source, translated: true}
 		c.taken = append(c.taken, "[keystone_authtoken] without auth_strategy became auth_strategy keystone, as in Ironic")
 	}
@@ -172,8 +163,7 @@ func (c *Config) inspectorAsAgent() {
 	enabled, chosen := c.get(enabledKey), c.get(defaultKey)
 	isEnabled := enabled.ironic && slices.Contains(enabled.list, old)
 	isChosen := chosen.ironic && chosen.text == old
-	wasLeftOut := c.reading == Before060 && !isChosen && len(enabled.list) > 1 // those releases refused it otherwise
-	if wasLeftOut || !isEnabled && !isChosen {
+	if !isEnabled && !isChosen {
 		return
 	}
 

@@ -9,10 +9,10 @@ import (
 	"github.com/stretchr/testify/assert"
 )
 
-func TestTLSLimitsApplyOnAnOldFolderOrStopTheStart(t *testing.T) {
+func TestTLSLimitsApplyOrStopTheStart(t *testing.T) {
 	for _, key := range []string{"[agent]\ntls_", "[api]\ntls_", "[DEFAULT]\nwebserver_tls_"} {
 		for _, line := range []string{"minimum_version = 1.1", "minimum_version = TLSv1.3", "ciphers = strong"} {
-			s, err := newSiteFolder(t, key+line, "wal/1.wal", acceptedFile).load()
+			s, err := newSiteFolder(t, key+line).load()
 			if err == nil {
 				_, err = Conductor(s, version)
 			}

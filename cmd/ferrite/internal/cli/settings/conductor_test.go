@@ -124,7 +124,7 @@ func other(o config.Option) string {
 var elsewhereUsed = map[string]string{
 	"tls_ca_key": "TestClusterInit of package test", "tls_cert_lifetime": "the same", "api_tls_auto": "the same",
 	"allow_join": "TestJoinByToken of package test", "join_token": "the same",
-	"accept_ironic_options": "TestAnUpgradeWaitsForItsOwnConfirmation",
+	"accept_ironic_options": "TestAnOldFolderNeedsOneConfirmation",
 	"accept_config_files":   "the script config_files of package main",
 	"insecure":              "judged by package config", "log_level": "logSettings", "log_format": "logSettings",
 	"tls_ca": "TestConductorsSpeakTLS of package test", "tls_cert": "the same", "tls_key": "the same",

@@ -23,12 +23,6 @@ func included(f config.File) []config.File {
 	return ReadIronics(path, config.IncludeKey+" of "+f.Name)
 }
 
-// hasInclude reports whether a file has a key that all releases before 0.7.0 refused.
-func hasInclude(f config.File) bool {
-	path, err := f.Include()
-	return path != "" || err != nil
-}
-
 // ReadIronics reads an ironic.conf, and what Ironic would find beside it. namedBy begins the error of a file that cannot be read.
 func ReadIronics(path, namedBy string) []config.File {
 	text, err := textfile.ReadUTF8(path)

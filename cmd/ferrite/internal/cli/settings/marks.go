@@ -4,8 +4,8 @@
 package settings
 
 import (
-	"errors"
 	"fmt"
+	"slices"
 
 	"github.com/spf13/cobra"
 
@@ -14,114 +14,86 @@ import (
 	"ferrite/persistence/datadir"
 )
 
-// A setting that an earlier release ignored applies only where the data folder has its mark (ADR 77). A new site has
-// all marks, a new member takes those of its cluster, and a restored folder has those of its backup.
+// Releases before 0.7.0 ignored or misread some settings. A site that has run with one of them does not start until it confirms
+// those (ADR 77). Every start leaves all marks in the data folder, so a missing mark shows such a site.
 
-// ErrClusterWaits says that a new member must start again, with the settings of LoadAsMember.
-var ErrClusterWaits = errors.New("the other conductors have not confirmed all settings, so these wait here too")
+const acceptKey = "accept_ironic_options"
 
 func folderOf(s *config.Config) datadir.Folder { return datadir.Folder(s.String("data_dir")) }
 
-func isMember(s *config.Config) bool { return s.String("gossip_listen") != "" }
-
-func isNew(s *config.Config) bool {
-	fresh, err := datadir.Fresh(s.String("data_dir"))
-	return err == nil && fresh
-}
-
-// mayHaveRun reports whether the settings may be those of a running site.
-func (l loader) mayHaveRun(s *config.Config) bool { return l.entered || !isNew(s) }
-
-// lacks reports whether what a mark stands for must wait.
-func (l loader) lacks(s *config.Config, mark datadir.Marks) bool {
+// CheckConfirmed refuses a used data folder on which the settings have never applied in full.
+func CheckConfirmed(c *cobra.Command, s *config.Config) error {
 	// In this order, a first start that runs meanwhile cannot look like an old folder: its marks come before its log.
-	return l.mayHaveRun(s) && !folderOf(s).Marks().Has(mark)
+	fresh, err := datadir.Fresh(s.String("data_dir"))
+	if fresh || err != nil {
+		return nil //nolint:nilerr // a conductor does not start on a folder that it cannot read, and says why
+	}
+	return requireMarks(c, s, folderOf(s).Marks(), "the data folder "+s.String("data_dir"))
 }
 
-// marksAfter returns the marks of the data folder after a start with these settings.
-func marksAfter(s *config.Config) datadir.Marks {
-	marks := folderOf(s).Marks()
-	nothingOlderWaits := len(s.Held()) == len(s.HeldRecent())
-
-	if !s.HoldsFiles() {
-		marks |= datadir.AllFiles
-	}
-	if nothingOlderWaits || s.Bool("accept_ironic_options") {
-		marks |= datadir.AllOptions
-	}
-	if nothingOlderWaits && !s.IgnoresKeystone() {
-		marks |= datadir.KeystoneOnLoopback
-	}
-	if !s.HoldsFiles() && len(s.HeldRecent()) == 0 {
-		marks |= datadir.RecentOptions
-	}
-	return marks
-}
-
-// NoteStarted marks the data folder of a conductor that has started.
-func NoteStarted(s *config.Config) error { return folderOf(s).Mark(marksAfter(s)) }
-
-// NoteNewFolder marks a lone conductor's new data folder before it is opened. Otherwise an interrupted first start
-// would leave what looks like the folder of an earlier release, and the next one would do without the site's sign-in.
-func NoteNewFolder(s *config.Config) error {
-	if isMember(s) || !s.FromIronic() || !isNew(s) {
-		return nil
-	}
-	return folderOf(s).Mark(datadir.AllMarks)
-}
-
-// Announcement returns what a member gossips of its marks.
-func Announcement(s *config.Config) uint8 { return uint8(marksAfter(s)) }
-
-// Enter gives a member's new data folder the marks that all its peers announce. It returns ErrClusterWaits if s applies
-// a setting that must then wait. The sign-in does not depend on the peers.
+// Enter marks a member's new data folder, unless its peers announce that they hold settings back.
 func Enter(c *cobra.Command, s *config.Config, peers []uint8) error {
 	marks := datadir.AllMarks
 	for _, theirs := range peers {
 		marks &= datadir.Marks(theirs)
 	}
-
-	if s.HoldsFiles() && marks.Has(datadir.AllFiles) {
-		if err := checkAllFiles(c); err != nil {
-			return err
-		}
+	if err := requireMarks(c, s, marks, "another conductor of this cluster"); err != nil {
+		return err
 	}
 
-	if err := folderOf(s).Mark(marks | datadir.KeystoneOnLoopback); err != nil {
+	if err := MarkFolder(s); err != nil {
 		return fmt.Errorf("the data folder: %w", err)
 	}
+	return nil
+}
 
-	if marks == datadir.AllMarks {
+// requireMarks returns the refusal, unless the owner has all marks that the settings need, or these confirm themselves.
+func requireMarks(c *cobra.Command, s *config.Config, marks datadir.Marks, owner string) error {
+	if s.Bool("accept_config_files") {
+		marks |= datadir.AllFiles
+	}
+	if marks.Has(neededMarks(c, s)) {
 		return nil
 	}
 
-	asMember, err := LoadAsMember(c)
-	if err == nil && len(asMember.Held()) > len(s.Held()) {
-		return ErrClusterWaits
+	refusal := owner + " has not confirmed the settings that releases before 0.7.0 ignored or misread. " +
+		"These may erase more disks or change the sign-in: review them as \"After an upgrade\" in docs/reference/config.md says, " +
+		"then start once with --accept-ironic-options or FERRITE_ACCEPT_IRONIC_OPTIONS=true"
+	setsAccept := func(o config.Origin) bool { return slices.Contains(o.Keys, acceptKey) }
+	switch {
+	case !s.Bool(acceptKey):
+		return cmdutil.Usagef("%s", refusal)
+	case marks.Has(datadir.AllOptions) && slices.ContainsFunc(s.Origins(), setsAccept):
+		return cmdutil.Usagef("%s. The line in your file does not count, because it may be left from an earlier upgrade", refusal)
+	default:
+		return nil
 	}
-	return err
 }
 
-// checkAllFiles returns the error that LoadForStart has passed over.
-func checkAllFiles(c *cobra.Command) error {
-	s, err := Load(c)
-	if err != nil {
+func neededMarks(c *cobra.Command, s *config.Config) datadir.Marks {
+	switch {
+	case s.FromIronic():
+		return datadir.AllMarks
+	case len(Named(c)) > 1:
+		return datadir.AllFiles
+	default:
+		return 0
+	}
+}
+
+// MarkFolder notes in the data folder that all settings apply.
+func MarkFolder(s *config.Config) error { return folderOf(s).Mark(datadir.AllMarks) }
+
+// MarkNewFolder marks a lone conductor's new data folder before it is opened. Otherwise an interrupted first start would leave what
+// looks like the folder of an earlier release.
+func MarkNewFolder(c *cobra.Command, s *config.Config) error {
+	if s.String("gossip_listen") != "" || neededMarks(c, s) == 0 {
+		return nil
+	}
+
+	fresh, err := datadir.Fresh(s.String("data_dir"))
+	if err != nil || !fresh {
 		return err
 	}
-	return loader{whole: true}.usable(s)
-}
-
-// LoadForStart is Load, but a new member leaves out files with an error, because its cluster may run without them too.
-// If that is not so, Enter returns the error.
-func LoadForStart(c *cobra.Command) (*config.Config, error) {
-	s, err := loader{flags: c.Flags(), whole: true, starting: true}.of(c)
-	if err != nil {
-		return nil, cmdutil.Usage(err)
-	}
-	return s, nil
-}
-
-// LoadAsMember is Load after Enter: the marks of the data folder count, although it has no log yet.
-func LoadAsMember(c *cobra.Command) (*config.Config, error) {
-	return loader{flags: c.Flags(), whole: true, entered: true}.of(c)
+	return MarkFolder(s)
 }

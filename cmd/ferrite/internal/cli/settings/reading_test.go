@@ -16,11 +16,6 @@ import (
 	"ferrite/internal/config"
 )
 
-// strayLine turned cleaning off in 0.5.0, and has no effect in Ironic.
-const strayLine = "[DEFAULT]\nautomated_clean = false\n"
-
-const acceptedFile = "all-config-files"
-
 // siteFolder has a site's ironic.conf, and is its data folder too.
 type siteFolder struct {
 	t   *testing.T
@@ -51,56 +46,13 @@ func (f siteFolder) command(args ...string) *cobra.Command {
 	return c
 }
 
-// start leaves the marks that a start leaves.
+// start returns settings that a conductor starts with.
 func (f siteFolder) start(args ...string) *config.Config {
 	s, err := f.load(args...)
 	require.NoError(f.t, err)
 	_, err = Conductor(s, version)
 	require.NoError(f.t, err)
-
-	require.NoError(f.t, NoteStarted(s))
 	return s
-}
-
-func TestAnUpgradeWaitsForItsOwnConfirmation(t *testing.T) {
-	f := newSiteFolder(t, strayLine, "wal/1.wal", acceptedFile)
-	assert.False(t, f.start().Bool("automated_clean"))
-	assert.False(t, f.start("--accept-config-files").Bool("automated_clean"))
-
-	f.write("ironic.conf.d/a.conf", "[conductor]\nsync_power_state_interval = -1")
-	assert.False(t, f.start().Bool("automated_clean"), "a value that 0.5.0 refused confirms nothing")
-
-	assert.True(t, f.start("--accept-ironic-options").Bool("automated_clean"))
-	assert.True(t, f.start().Bool("automated_clean"), "one confirmation is enough")
-}
-
-func TestAStartAtWhichNothingWaitsIsAConfirmation(t *testing.T) {
-	f := newSiteFolder(t, "[DEFAULT]\ntransport_url = rabbit://a", "wal/1.wal", acceptedFile)
-	assert.Empty(t, f.start().Held())
-
-	f.write("ironic.conf", strayLine)
-	assert.Empty(t, f.start().Held())
-}
-
-func TestAnInterruptedFirstStartLeavesANewFolder(t *testing.T) {
-	f := newSiteFolder(t, strayLine)
-	s, err := f.load()
-	require.NoError(t, err)
-	require.NoError(t, NoteNewFolder(s))
-
-	f.write("wal/1.wal", "")
-	assert.True(t, f.start().Bool("automated_clean"))
-}
-
-func TestAnErrorInWhatWasIgnoredDoesNotStopAnUpgrade(t *testing.T) {
-	f := newSiteFolder(t, "[conductor]\nclean_step_priority_override = nonsense", "wal/1.wal", acceptedFile)
-	f.write("ironic.conf.d/a.conf", "[conductor]\nclean_step_priority_override = deploy.erase_devices:0")
-	s := f.start()
-	assert.Equal(t, "deploy.erase_devices:0", s.String("clean_step_priority_override"))
-	assert.Contains(t, strings.Join(s.Held(), "\n"), "nonsense")
-
-	_, err := f.load("--accept-ironic-options")
-	require.ErrorContains(t, err, "nonsense")
 }
 
 func TestWhatFerriteLacksIsNamedExactly(t *testing.T) {
@@ -118,20 +70,7 @@ func TestWhatFerriteLacksIsNamedExactly(t *testing.T) {
 	}, named)
 }
 
-func TestANewFolderSaysThatItErasesMore(t *testing.T) {
-	found := newSiteFolder(t, strayLine).start().MoreErasure()
-	require.Len(t, found, 1)
-	assert.Contains(t, found[0], `ironic.conf, line 2) with "automated_clean = false" in [conductor]`)
-
-	f := newSiteFolder(t, "[conductor]\nclean_step_priority_override = deploy.erase_devices:50")
-	assert.Empty(t, f.start().MoreErasure())
-	f.write("ironic.conf.d/a.conf", "[conductor]\nclean_step_priority_override = raid.delete_configuration:0")
-	assert.Regexp(t, `ironic.conf, line 2; .*a.conf, line 2`, f.start().MoreErasure())
-
-	assert.Empty(t, newSiteFolder(t, strayLine, "wal/1.wal").start().MoreErasure(), "an old folder holds it back")
-}
-
-func TestIronicsUnusableBrokerDoesNotStopANewFolder(t *testing.T) {
+func TestIronicsUnusableBrokerDoesNotStopTheStart(t *testing.T) {
 	const usable = "rabbit://u:Zq9@127.0.0.1/\n[oslo_messaging_rabbit]\n"
 	for _, rest := range []string{
 		"rabbit://u:Zq9/Zq9@127.0.0.1/",

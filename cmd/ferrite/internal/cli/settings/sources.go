@@ -22,7 +22,6 @@ import (
 	"ferrite/internal/config"
 	"ferrite/internal/text/textfile"
 	"ferrite/node"
-	"ferrite/persistence/datadir"
 )
 
 // These are the files of the installed conductor. Tests point them elsewhere.
@@ -76,27 +75,19 @@ func (p *pathsFlag) String() string {
 	return (*p)[len(*p)-1]
 }
 
-// loader turns files into settings.
-type loader struct {
-	flags *pflag.FlagSet
-	whole bool          // the relations between the settings are checked too
-	first []config.File // come before those that are named
-
-	starting bool // see LoadForStart
-	entered  bool // see LoadAsMember
-}
-
-// readAs adds the file of a join, which lies in the data folder that the others name.
-func (l loader) readAs(reading config.Reading, files []config.File) (*config.Config, error) {
-	files = slices.Concat(l.first, files)
-	reader := config.Reader{Reading: reading, OpenLoopback: true}
-	s, err := reader.Read(l.flags, os.Environ(), files...)
+// load reads the settings of a command with the given function. It adds the file of a join, which lies in the data folder that the
+// other sources name.
+func load(c *cobra.Command, flags *pflag.FlagSet, with reader) (*config.Config, error) {
+	names, installed := configFiles(c)
+	files := ReadFiles(names)
+	if installed { // the unit passes the data folder as a flag
+		files = slices.Insert(files, 0, config.File{Name: "ferrite.service", Text: []byte("data_dir: " + SystemDataDir)})
+	}
+	s, err := config.Read(flags, os.Environ(), files...)
 	if err != nil {
 		return nil, err
 	}
 
-	reader.OpenLoopback = l.lacks(s, datadir.KeystoneOnLoopback)
-	reader.HoldRecent = l.lacks(s, datadir.RecentOptions)
 	if name := join.SettingsFile(s.String("data_dir")); unix.Access(name, unix.F_OK) == nil {
 		file, err := ReadFile(name)
 		if err != nil {
@@ -105,16 +96,11 @@ func (l loader) readAs(reading config.Reading, files []config.File) (*config.Con
 		file.Joined = true
 		files = slices.Insert(files, 0, file)
 	}
-	if !l.whole {
-		return reader.Read(l.flags, os.Environ(), files...)
-	}
-	s, err = reader.Load(l.flags, os.Environ(), files...)
-	if err != nil {
-		return nil, err
-	}
-	noteLacking(s)
-	return s, nil
+	return with(flags, os.Environ(), files...)
 }
+
+// reader is config.Read or config.Load.
+type reader func(*pflag.FlagSet, []string, ...config.File) (*config.Config, error)
 
 // noteLacking names the hardware types, interfaces and hooks of Ironic's files that Ferrite does not have.
 func noteLacking(s *config.Config) {
@@ -131,31 +117,19 @@ func noteLacking(s *config.Config) {
 	s.KeepKnown("inspector.hooks", conductor.InspectionHooks())
 }
 
-// of reads the settings of a command.
-func (l loader) of(c *cobra.Command) (*config.Config, error) {
-	names, installed := configFiles(c)
-	if installed { // the unit passes the data folder as a flag
-		l.first = []config.File{{Name: "ferrite.service", Text: []byte("data_dir: " + SystemDataDir)}}
-	}
-	files := ReadFiles(names)
-	last := slices.IndexFunc(files, func(f config.File) bool { return f.Name == names[len(names)-1] })
-	if len(files) == 1 || last < 0 || hasInclude(files[last]) { // earlier releases read the same file, or refused these
-		return l.load(files)
-	}
-	return l.upgrade(files, files[last])
-}
-
 // Peek reads settings without checking their relations. flags is nil for a command whose flags are not settings.
 func Peek(c *cobra.Command, flags *pflag.FlagSet) (*config.Config, error) {
-	return loader{flags: flags}.of(c)
+	return load(c, flags, config.Read)
 }
 
 // Load reads flags, environment and files.
 func Load(c *cobra.Command) (*config.Config, error) {
-	s, err := loader{flags: c.Flags(), whole: true}.of(c)
+	s, err := load(c, c.Flags(), config.Load)
 	if err != nil {
 		return nil, cmdutil.Usage(err)
 	}
+
+	noteLacking(s)
 	return s, nil
 }
 

@@ -18,7 +18,7 @@ import (
 // Warnings describes what would behave differently than the files say, or than it did in Ironic.
 func Warnings(s *config.Config) []string {
 	_, ofPolicy := PolicyFindings(s)
-	return slices.Concat(s.MoreErasure(), s.Held(), s.Losses(), unreadFiles(s), s.Differences(),
+	return slices.Concat(s.Losses(), unreadFiles(s), s.Differences(),
 		unnamedOperators(s), ofPolicy, BrokerWarnings(s))
 }
 

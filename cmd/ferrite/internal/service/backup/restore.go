@@ -21,7 +21,6 @@ import (
 	"ferrite/cmd/ferrite/internal/cli/cmdutil"
 	"ferrite/cmd/ferrite/internal/cli/settings"
 	"ferrite/cmd/ferrite/internal/cli/ui"
-	"ferrite/internal/config"
 	"ferrite/internal/text/prose"
 	"ferrite/persistence/archive"
 	"ferrite/persistence/datadir"
@@ -63,27 +62,12 @@ A backup taken during a key rotation may need both keys: repeat --cluster-key-fi
 	return c
 }
 
-// readSettings returns those that "serve" would now have on the folder.
-func (r *restoreFlags) readSettings(c *cobra.Command) (*config.Config, error) {
+// takeSettings fills in missing flags from the settings that "serve" would now have on the folder.
+func (r *restoreFlags) takeSettings(c *cobra.Command) error {
 	flags := pflag.NewFlagSet("", pflag.ContinueOnError)
 	flags.String("data-dir", r.dir, "")
 	flags.Lookup("data-dir").Changed = r.dir != ""
-	return settings.Peek(c, flags)
-}
-
-// warnOfHeldFiles names the settings that wait for a confirmation.
-func (r *restoreFlags) warnOfHeldFiles(c *cobra.Command) {
-	if len(settings.Named(c)) == 0 {
-		return
-	}
-	if s, err := r.readSettings(c); err == nil && len(s.Held()) > 0 {
-		ui.Warn(c.ErrOrStderr(), s.Held()...)
-	}
-}
-
-// takeSettings fills in missing flags from the settings.
-func (r *restoreFlags) takeSettings(c *cobra.Command) error {
-	s, err := r.readSettings(c)
+	s, err := settings.Peek(c, flags)
 	if err != nil {
 		return err
 	}
@@ -124,7 +108,6 @@ func (r *restoreFlags) complete(c *cobra.Command) (serve string, err error) {
 func restore(c *cobra.Command, file string, to restoreFlags) error {
 	serve, err := to.complete(c)
 	if err != nil {
-		to.warnOfHeldFiles(c)
 		return cmdutil.Usage(err)
 	}
 	keys, err := readKeys(to.keyFiles)
@@ -167,9 +150,9 @@ func restore(c *cobra.Command, file string, to restoreFlags) error {
 	if len(settings.Named(c)) == 0 {
 		fmt.Fprintln(w, "users, TLS and addresses are not in a backup: start the service, or add your --config to this command")
 	}
-	if !out.Info.Marks.Has(datadir.AllOptions) {
-		fmt.Fprintln(w, "with an ironic.conf, its policy files and all else that 0.5.0 ignored do not apply "+
-			"until you start with --accept-ironic-options, because the backup records no such confirmation")
+	if !out.Info.Marks.Has(datadir.AllMarks) {
+		fmt.Fprintln(w, "with an ironic.conf, review what releases before 0.7.0 ignored in it, "+
+			"and start once with --accept-ironic-options, because the backup records no such confirmation")
 	}
 	fmt.Fprintln(w, `API tokens may have been revoked since, so they do not work until an admin runs "ferrite token confirm"`)
 	fmt.Fprintln(w, `with a company sign-in, later blocks of persons are lost: repeat them, then run "ferrite person confirm"`)
@@ -178,13 +161,7 @@ func restore(c *cobra.Command, file string, to restoreFlags) error {
 	fmt.Fprintln(w, "the first reading of each machine corrects its record and switches nothing")
 	printOpenNodes(w, out.Open)
 	printProtectedNodes(w, out.Protected)
-	to.warnOfHeldFiles(c)
 	fmt.Fprintln(w, "next: ferrite serve", serve)
-	confirmed := out.Info.Marks.Has(datadir.AllFiles | datadir.AllOptions)
-	isIronics := func(name string) bool { return strings.HasSuffix(name, ".conf") }
-	if !confirmed && slices.ContainsFunc(settings.Named(c), isIronics) {
-		fmt.Fprintln(w, "add --accept-config-files and --accept-ironic-options to that first start, if those settings were confirmed or in effect before")
-	}
 	if out.Held > 0 {
 		fmt.Fprintf(w, "maintenance holds %s, because machines may have been deployed since the backup; adopt those, and free the others\n",
 			prose.Count(out.Held, "available node"))

@@ -104,6 +104,7 @@ The last line counts the warnings.`,
 				}
 			}
 			if s != nil {
+				err = errors.Join(err, settings.CheckConfirmed(c, s))
 				ofPolicy, _ := settings.PolicyFindings(s)
 				for _, what := range slices.Concat(s.Unenforced(), settings.RuleFlaws(s), ofPolicy) {
 					err = errors.Join(err, cmdutil.Usage(errors.New(what)))

@@ -75,9 +75,6 @@ func (r *reloader) reload() {
 		}
 	}
 	setLevel(r.level, next)
-	for _, what := range next.Held() {
-		r.log.Warn("reload: " + what)
-	}
 	if r.limit != nil {
 		r.limit(cfg.DrainTimeout)
 	}

@@ -20,8 +20,8 @@ import (
 	"ferrite/cmd/ferrite/internal/cli/cmdutil"
 	"ferrite/cmd/ferrite/internal/cli/settings"
 	"ferrite/cmd/ferrite/internal/service/sdnotify"
-	"ferrite/internal/config"
 	"ferrite/internal/text/textfile"
+	"ferrite/persistence/datadir"
 )
 
 // New returns the command "ferrite serve".
@@ -60,28 +60,17 @@ Certificates and the htpasswd file are reread whenever they change.`,
 	return c
 }
 
-func serve(c *cobra.Command, env *cmdutil.Env) error {
+func serve(c *cobra.Command, env *cmdutil.Env) (err error) {
 	if err := joinByToken(c); err != nil {
 		return err
 	}
-	s, err := settings.LoadForStart(c)
+	s, err := settings.Load(c)
 	if err != nil {
 		return err
 	}
-
-	err = serveWith(c, env, s)
-	if !errors.Is(err, settings.ErrClusterWaits) {
+	if err := settings.CheckConfirmed(c, s); err != nil {
 		return err
 	}
-
-	s, err = settings.LoadAsMember(c)
-	if err != nil {
-		return err
-	}
-	return serveWith(c, env, s)
-}
-
-func serveWith(c *cobra.Command, env *cmdutil.Env, s *config.Config) (err error) {
 	if err := s.CheckDemands(); err != nil {
 		return cmdutil.Usage(err)
 	}
@@ -105,7 +94,7 @@ func serveWith(c *cobra.Command, env *cmdutil.Env, s *config.Config) (err error)
 	for _, note := range s.Notes() {
 		log.Warn("a setting is accepted, but " + note)
 	}
-	for _, what := range slices.Concat(s.MoreErasure(), s.Held(), s.Unenforced(), s.Differences(), settings.BrokerWarnings(s)) {
+	for _, what := range slices.Concat(s.Unenforced(), s.Differences(), settings.BrokerWarnings(s)) {
 		log.Warn(what)
 	}
 	logPolicy(log, s, cfg.Keystone.PolicyFiles)
@@ -128,7 +117,7 @@ func serveWith(c *cobra.Command, env *cmdutil.Env, s *config.Config) (err error)
 	defer env.OnHangup.Store(nil)
 	re := &reloader{cmd: c, version: env.Version, log: log, level: level, started: s, current: s, policy: cfg.Keystone.PolicyFiles}
 	if cfg.Cluster != nil {
-		cfg.Cluster.Marks = settings.Announcement(s)
+		cfg.Cluster.Marks = uint8(datadir.AllMarks)
 		cfg.Cluster.Entering = func(peers []uint8) error { return settings.Enter(c, s, peers) }
 	}
 	if s.Bool("allow_join") {
@@ -149,7 +138,7 @@ func serveWith(c *cobra.Command, env *cmdutil.Env, s *config.Config) (err error)
 		sdnotify.Report(log, sdnotify.Ready, "STATUS=waits for "+missing) // it responds, and may be waiting for hosts that start after this one
 		watch(run)
 	}
-	if err := settings.NoteNewFolder(s); err != nil {
+	if err := settings.MarkNewFolder(c, s); err != nil {
 		log.Warn("the next start may ask for --accept-ironic-options", "error", err)
 	}
 	run, err := conductor.Start(ctx, cfg)
@@ -157,13 +146,10 @@ func serveWith(c *cobra.Command, env *cmdutil.Env, s *config.Config) (err error)
 		if ctx.Err() != nil {
 			return nil // stopped during startup
 		}
-		if errors.Is(err, settings.ErrClusterWaits) {
-			log.Warn("starting again", "reason", err)
-		}
 		return err
 	}
-	if err := settings.NoteStarted(s); err != nil {
-		log.Warn("the next start may ask for --accept-config-files or --accept-ironic-options", "error", err)
+	if err := settings.MarkFolder(s); err != nil {
+		log.Warn("the next start may ask for --accept-ironic-options", "error", err)
 	}
 	log.Info("ready", "api", run.APIURL(), "nats", cmdutil.WithoutPassword(run.NATSURL()), "data_dir", cfg.DataDir, "name", cfg.Name, "version", env.Version, "pid", os.Getpid(), "dashboard", run.APIURL()+"/ui/")
 	re.take, re.limit = run.Reload, func(d time.Duration) { cfg.DrainTimeout = d }

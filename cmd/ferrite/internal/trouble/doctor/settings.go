@@ -20,12 +20,6 @@ func (e *examination) guards() {
 	for _, what := range e.settings.Unenforced() {
 		e.add(areaSettings.Fail("restrictions", what, "restrictions that have an effect", "protect the site in another way, then take it out"))
 	}
-	for _, what := range e.settings.MoreErasure() {
-		e.add(areaSettings.Warn("erasure", what, "files that erase the same in each release", "keep one line, with the value that you want"))
-	}
-	for _, what := range e.settings.Held() {
-		e.add(areaSettings.Warn("files", what, "that all files of settings apply", "see \"After an upgrade\" in docs/reference/config.md"))
-	}
 	g := e.cfg.Guards
 	if g.RamdiskEndpoints && !g.AgentTLS {
 		const found = "agent.require_tls is off: an agent without TLS gets its token, config drive and rescue password in clear"
@@ -66,6 +60,9 @@ func (e *examination) configuration(c *cobra.Command) {
 		return
 	}
 	e.add(areaSettings.OK("valid", "%d are set, the others have their defaults", len(settings.Rows(e.settings, &e.cfg, false))))
+	if err := settings.CheckConfirmed(c, e.settings); err != nil {
+		e.add(areaSettings.Fail("files", err.Error(), "settings that a conductor starts with", "review and confirm them"))
+	}
 	e.unusedSettings()
 	for _, gap := range e.settings.Gaps() {
 		e.add(areaSettings.Warn("addresses", gap.Problem, "a conductor that clients and machines reach", `add the lines that "ferrite config check" prints`))
