@@ -7,6 +7,7 @@ import (
 	"cmp"
 	"context"
 	"slices"
+	"sync/atomic"
 	"time"
 
 	"github.com/google/uuid"
@@ -17,6 +18,7 @@ import (
 	"ferrite/cluster/routing"
 	"ferrite/httpapi"
 	"ferrite/node"
+	"ferrite/node/flowplan"
 	"ferrite/notify"
 	"ferrite/persistence"
 	"ferrite/persistence/fact"
@@ -25,11 +27,31 @@ import (
 
 // hardware answers the API's questions about drivers.
 type hardware struct {
-	*actors.Fleet // validates nodes; nil until the conductor serves
-	policy        node.Policy
-	place         *routing.Placement
-	catalog       node.Catalog
-	drivers       map[string]*bmc.Driver // by interface name
+	policy  node.Policy
+	place   *routing.Placement
+	catalog node.Catalog
+	serving *atomic.Pointer[Conductor]
+}
+
+// driver returns the driver of an interface; nil = this conductor has none, or does not serve yet.
+func (h *hardware) driver(name string) *bmc.Driver {
+	if c := h.serving.Load(); c != nil {
+		return c.drivers[name]
+	}
+	return nil
+}
+
+// fleet is for the routes that wait until the conductor serves.
+func (h *hardware) fleet() *actors.Fleet { return h.serving.Load().fleet }
+
+func (h *hardware) Plan(n *node.Node, m node.SetProvision) flowplan.Plan { return h.fleet().Plan(n, m) }
+
+func (h *hardware) Validate(n *node.Node) map[string]node.Validity { return h.fleet().Validate(n) }
+
+func (h *hardware) GateFacts(n *node.Node) node.Facts { return h.fleet().GateFacts(n) }
+
+func (h *hardware) CheckVolume(ctx context.Context, n *node.Node, id, project string) error {
+	return h.fleet().CheckVolume(ctx, n, id, project)
 }
 
 // BootDevices returns the devices that the node's management interface supports.
@@ -37,7 +59,7 @@ func (h *hardware) BootDevices(n *node.Node) ([]string, error) {
 	if err := h.policyFor(n).Refuses("BootDevices", n, "management"); err != nil {
 		return nil, err
 	}
-	d := h.drivers[n.Interfaces["management"]]
+	d := h.driver(n.Interfaces["management"])
 	if d == nil || d.Boot == nil {
 		return nil, &node.Error{Op: "BootDevices", Node: n.UUID, Kind: node.Unsupported, Text: "Driver " + n.Driver + " does not support get_supported_boot_devices (disabled or not implemented)."}
 	}
@@ -50,20 +72,24 @@ func (h *hardware) Properties(driver string) (map[string]string, bool) {
 	if !known {
 		return nil, false
 	}
-	if d := h.drivers[cmp.Or(t.Interfaces["power"]...)]; d != nil {
+	c := h.serving.Load()
+	if c == nil {
+		return map[string]string{}, false
+	}
+	if d := c.drivers[cmp.Or(t.Interfaces["power"]...)]; d != nil {
 		return d.Properties, true
 	}
-	return map[string]string{}, len(h.drivers) > 0 // only another conductor has the driver, or ours have not started
+	return map[string]string{}, len(c.drivers) > 0 // only another conductor has the driver
 }
 
-func (h *hardware) screen(n *node.Node) bmc.Screen { return h.drivers[n.Interfaces["console"]].Screen }
+func (h *hardware) screen(n *node.Node) bmc.Screen { return h.driver(n.Interfaces["console"]).Screen }
 
 // FindVIF asks the node's network driver.
 func (h *hardware) FindVIF(ctx context.Context, n *node.Node, id string, by bmc.VIFCaller) (bmc.VIF, error) {
 	if err := h.policyFor(n).Refuses("FindVIF", n, "network"); err != nil {
 		return bmc.VIF{}, err
 	}
-	if d := h.drivers[n.Interfaces["network"]]; d != nil {
+	if d := h.driver(n.Interfaces["network"]); d != nil {
 		if finder, ok := d.Steps.(bmc.VIFFinder); ok {
 			return finder.FindVIF(ctx, n, id, by)
 		}
@@ -76,7 +102,7 @@ func (h *hardware) Drivers() node.Drivers { return h.catalog.Drivers }
 
 // Console returns the connection details of a started console.
 func (h *hardware) Console(n *node.Node) map[string]any {
-	if d := h.drivers[n.Interfaces["console"]]; d != nil && d.Console != nil {
+	if d := h.driver(n.Interfaces["console"]); d != nil && d.Console != nil {
 		return d.Console.ConsoleInfo(n)
 	}
 	return map[string]any{}

@@ -14,7 +14,7 @@ import (
 )
 
 // directAgents tells the boot server where agents find the API.
-func (c *Conductor) directAgents(s *bootserver.Server) {
+func (c *core) directAgents(s *bootserver.Server) {
 	named := cmp.Or(s.API, c.cfg.PublicEndpoint)
 	s.API = named
 	if !c.cfg.onlySocket() {

@@ -9,9 +9,9 @@ import (
 )
 
 // macs are the addresses of a node's ports.
-func (c *Conductor) macs(uuid string) []string {
+func (c *core) macs(uuid string) []string {
 	var out []string
-	for _, p := range persistence.Of[inventory.Port](c.store, uuid) {
+	for _, p := range persistence.Of[inventory.Port](&c.lateStore, uuid) {
 		if p.Identifying() {
 			out = append(out, p.Address)
 		}

@@ -13,7 +13,6 @@ import (
 	"ferrite/internal/openstack/keystone"
 	"ferrite/persistence"
 	"ferrite/persistence/clusterversion"
-	"ferrite/persistence/raftstore"
 )
 
 // Keystone holds the settings of auth_strategy keystone.
@@ -46,16 +45,17 @@ func CompanyIssuers(s sso.Settings) ([]string, error) {
 }
 
 // lineage identifies the history of the log for API tokens and blocks (A8, A10). Until the log has been judged, it is that of no token.
-func (c *Conductor) lineage() httpapi.Lineage {
-	if c.stage.Load() < serving {
+func (c *core) lineage() httpapi.Lineage {
+	s := c.serving.Load()
+	if s == nil {
 		return httpapi.Lineage{}
 	}
-	recovery, _ := c.store.Get(persistence.RecoveryKey)
-	return httpapi.Lineage{Cluster: c.identity, Recovered: recovery.Rev, Doubted: c.trust().Doubted}
+	recovery, _ := s.store.Get(persistence.RecoveryKey)
+	return httpapi.Lineage{Cluster: s.identity, Recovered: recovery.Rev, Doubted: s.trust().Doubted}
 }
 
 // userPeers lists the conductors whose users and roles are compared (A11).
-func (c *Conductor) userPeers() (peers []httpapi.UserPeer) {
+func (c *core) userPeers() (peers []httpapi.UserPeer) {
 	view := c.living()
 	for name, m := range c.registered.All() {
 		seen, alive := view.Find(name)
@@ -68,15 +68,15 @@ func (c *Conductor) userPeers() (peers []httpapi.UserPeer) {
 }
 
 // versions implements httpapi.Versions. The API asks only once the log is open.
-type versions struct{ c *Conductor }
+type versions struct{ c *core }
 
 func (v versions) Has(f clusterversion.Feature) bool {
-	log, ok := v.c.store.(*raftstore.Store)
-	return !ok || log.ClusterVersion().Has(f) // a store in memory has no older members
+	log := v.c.openLog()
+	return log == nil || log.ClusterVersion().Has(f)
 }
 
 func (v versions) Require(ctx context.Context, f clusterversion.Feature) error {
-	if log, ok := v.c.store.(*raftstore.Store); ok {
+	if log := v.c.openLog(); log != nil {
 		return log.Versions.Require(ctx, f)
 	}
 	return nil

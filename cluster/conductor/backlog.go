@@ -7,16 +7,11 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 
 	"ferrite/internal/sched/fair"
-	"ferrite/persistence/raftstore"
 )
 
 // backlogMetrics shows what waits for the log, and why.
 func (c *Conductor) backlogMetrics(s scrape) {
-	store, ok := c.store.(*raftstore.Store)
-	if !ok {
-		return
-	}
-	b := store.Backlog()
+	b := c.store.Backlog()
 	for class := range fair.Classes {
 		s.add("conductor_backlog_changes", "Changes that wait for their turn in the log, by what has caused them: a request, a job, or automatic work.",
 			float64(b.Waiting[class]), prometheus.Labels{"class": class.String()})

@@ -29,17 +29,19 @@ import (
 )
 
 // listenBoot starts the boot server and its image cache.
-func (c *Conductor) listenBoot() error {
+func (c *core) listenBoot() error {
 	c.cfg.Direct.Drivers, c.cfg.Direct.MACs = c.catalog.Drivers, c.macs
-	c.cfg.Direct.Drives, c.cfg.Direct.InstanceNetwork = &c.shelf, c.instanceNetwork
-	c.cfg.Direct.Disks = func(uuid string) []any { return persistence.DisksOf(c.store, uuid) }
+	c.cfg.Direct.Drives, c.cfg.Direct.InstanceNetwork = &c.lateStore, c.instanceNetwork
+	c.cfg.Direct.Disks = func(uuid string) []any { return persistence.DisksOf(&c.lateStore, uuid) }
 	c.cfg.Direct.Inventory = func(uuid string) *inventory.Hardware {
-		return persistence.InventoryOf(c.store, uuid, recognize.Members...)
+		return persistence.InventoryOf(&c.lateStore, uuid, recognize.Members...)
 	}
 	c.cfg.Direct.Around = func(n *node.Node, stored *inventory.Hardware) inventory.Around {
-		return c.fleet.AroundMachine(n, stored)
+		return c.acting.Load().fleet.AroundMachine(n, stored)
 	}
-	c.cfg.Direct.DiskUsers = func(n *node.Node, disk *rootdevice.Device) []*node.Node { return c.sharedBMCs.DiskUsers(n, disk) }
+	c.cfg.Direct.DiskUsers = func(n *node.Node, disk *rootdevice.Device) []*node.Node {
+		return c.acting.Load().sharedBMCs.DiskUsers(n, disk)
+	}
 	c.cfg.Inspect.Drivers = c.catalog.Drivers
 	s := &bootserver.Server{
 		Config: c.cfg.Boot.WithoutWildcards(), Store: c.servingStore, Keys: &c.signers, Logger: c.log, Do: entry{c}.Do,
@@ -74,14 +76,14 @@ func (c *Conductor) listenBoot() error {
 }
 
 // cacheState says whether this conductor has an image for its machines.
-func (c *Conductor) cacheState(url, checksum string) string {
-	if c.stage.Load() < serving || c.cfg.Direct.Cache == nil {
+func (c *core) cacheState(url, checksum string) string {
+	if c.serving.Load() == nil || c.cfg.Direct.Cache == nil {
 		return "off"
 	}
 	return c.cfg.Direct.Cache.State(imagecache.Source{URL: url, Checksum: checksum})
 }
 
-func (c *Conductor) openImageCache(s *bootserver.Server) (err error) {
+func (c *core) openImageCache(s *bootserver.Server) (err error) {
 	cfg := c.cfg.Images
 	cfg.Dir = cmp.Or(cfg.Dir, filepath.Join(c.cfg.DataDir, datadir.Images))
 	cfg.Folders, cfg.InUse, cfg.Logger = slices.Concat(s.Folders, bootserver.LoaderFolders()), s.ImagesInUse, c.log
@@ -133,7 +135,7 @@ func (c Config) imageServers() (*imageserver.Servers, *registry.Client, error) {
 func (c Config) servesGlance() bool { return c.Glance.Account.Enabled() && c.Boot.Listen != "" }
 
 // flowParts is equal among conductors that can continue each other's flows.
-func (c *Conductor) flowParts() string {
+func (c *core) flowParts() string {
 	if c.cfg.servesGlance() {
 		return c.catalog.Drivers.PartsDigest() + "+glance"
 	}
@@ -141,15 +143,15 @@ func (c *Conductor) flowParts() string {
 }
 
 // servingStore is the store, once the conductor has started.
-func (c *Conductor) servingStore() (persistence.Store, error) {
-	if c.stage.Load() < serving {
-		return nil, errors.New("this conductor is starting")
+func (c *core) servingStore() (persistence.Store, error) {
+	if s := c.serving.Load(); s != nil {
+		return s.store, nil
 	}
-	return c.store, nil
+	return nil, errors.New("this conductor is starting")
 }
 
 // lacksRamdisk reports whether it is known that the settings of no running conductor name a ramdisk.
-func (c *Conductor) lacksRamdisk() bool {
+func (c *core) lacksRamdisk() bool {
 	mayHaveOne := func(m cluster.Member) bool { return m.Name != c.cfg.Name && !m.NoRamdisk }
 	return !c.cfg.Direct.HasRamdisk() && !slices.ContainsFunc(c.placement.Newest().Members, mayHaveOne)
 }

@@ -23,7 +23,7 @@ import (
 func (c Config) BootTLS() *tls.Config { return cmp.Or(c.Boot.TLS.Own, c.APITLS) }
 
 // listenBootTLS starts the boot server's second listener, if there is one. It comes first, because the plain one names its port.
-func (c *Conductor) listenBootTLS(s *bootserver.Server) error {
+func (c *core) listenBootTLS(s *bootserver.Server) error {
 	if s.TLS.Listen == "" {
 		return nil
 	}
@@ -44,7 +44,7 @@ func (c *Conductor) listenBootTLS(s *bootserver.Server) error {
 const handshakeTimeout = 30 * time.Second
 
 // bootExpiries lists the certificate of boot_tls_cert, if there is one.
-func (c *Conductor) bootExpiries() []certs.Expiry {
+func (c *core) bootExpiries() []certs.Expiry {
 	own := certs.Expiries(nil, c.cfg.Boot.TLS.Own)
 	for i := range own {
 		own[i].Setting = "boot_tls_cert"

@@ -14,7 +14,7 @@ import (
 )
 
 // natsConfig configures the embedded NATS server; in a cluster it accepts routes from the other conductors.
-func (c *Conductor) natsConfig() (embedded.Config, error) {
+func (c *core) natsConfig() (embedded.Config, error) {
 	cfg := embedded.Config{Listen: c.cfg.NATSListen, Name: c.cfg.Name, Logger: c.log}
 	if file := c.cfg.NATSHtpasswdFile; file != "" {
 		var err error
@@ -43,9 +43,9 @@ const reconnectTime = 3 * time.Second
 
 // waitForListeners returns how long the publisher waits after the start. The embedded server keeps nothing for the listeners that
 // its restart has disconnected (N2).
-func (c *Conductor) waitForListeners() time.Duration {
+func (c *core) waitForListeners() time.Duration {
 	sameAddress := c.cfg.NATSURL == "" && !strings.HasSuffix(c.cfg.NATSListen, ":0")
-	if c.copied && sameAddress {
+	if c.lateStore.copied && sameAddress {
 		return reconnectTime
 	}
 	return 0

@@ -16,7 +16,6 @@ import (
 	cables "ferrite/internal/testkit/netfault"
 	"ferrite/internal/testkit/slow"
 	"ferrite/internal/testkit/testwait"
-	"ferrite/persistence/raftstore"
 )
 
 // TestACutCableIsFeltAndHeals cuts one of three off from the others, on real sockets: the gossip, the log and the bus notice it in
@@ -41,7 +40,7 @@ func TestACutCableIsFeltAndHeals(t *testing.T) {
 		t.Helper()
 		testwait.Until(t, "all are together", func() bool {
 			for _, c := range cs {
-				if len(c.membership.View().Members) != 3 || len(c.store.(*raftstore.Store).Members.Voters()) != 3 || time.Since(c.store.LeaderContact()) > time.Second {
+				if len(c.membership.View().Members) != 3 || len(c.store.Members.Voters()) != 3 || time.Since(c.store.LeaderContact()) > time.Second {
 					return false
 				}
 			}

@@ -16,10 +16,10 @@ import (
 )
 
 // peerTLS returns the configuration for new connections to and from other conductors. Call it only when TLS is on.
-func (c *Conductor) peerTLS() *tls.Config { return (*c.secured.Load())() }
+func (c *core) peerTLS() *tls.Config { return (*c.secured.Load())() }
 
 // security is peerTLS for a port that may use plaintext; nil = plaintext.
-func (c *Conductor) security() func() *tls.Config {
+func (c *core) security() func() *tls.Config {
 	if !c.speaksTLS() {
 		return nil
 	}
@@ -27,9 +27,9 @@ func (c *Conductor) security() func() *tls.Config {
 }
 
 // speaksTLS reports whether the ports between conductors use TLS.
-func (c *Conductor) speaksTLS() bool { return c.secured.Load() != nil }
+func (c *core) speaksTLS() bool { return c.secured.Load() != nil }
 
-func (c *Conductor) expiries() []certs.Expiry {
+func (c *core) expiries() []certs.Expiry {
 	if c.speaksTLS() {
 		return append(certs.Expiries(c.peerTLS(), c.cfg.APITLS), c.bootExpiries()...)
 	}
@@ -52,7 +52,7 @@ func (c *Conductor) renewRoutes(ctx context.Context) error {
 }
 
 // certificateMetrics exports certificate expiry.
-func (c *Conductor) certificateMetrics(s scrape) {
+func (c *core) certificateMetrics(s scrape) {
 	for _, e := range c.expiries() {
 		s.add("conductor_certificate_days_left", "Days until a certificate of this conductor expires, below 0 once it has; by the setting that names its file.",
 			time.Until(e.At).Hours()/24, prometheus.Labels{"setting": e.Setting})

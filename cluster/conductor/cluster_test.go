@@ -28,7 +28,6 @@ import (
 	"ferrite/internal/testkit/slow"
 	"ferrite/internal/testkit/testwait"
 	"ferrite/node"
-	"ferrite/persistence/raftstore"
 )
 
 // testTime is how long anything may take before a test gives up on it.
@@ -220,7 +219,7 @@ func TestOneBus(t *testing.T) { // N2
 	if err := conn.Flush(); err != nil {
 		t.Fatal(err)
 	}
-	term := func() uint64 { return cs[0].store.(*raftstore.Store).LogFigures().Term }
+	term := func() uint64 { return cs[0].store.LogFigures().Term }
 	first := term()
 	ids := map[string]int{}
 	created := map[string]bool{}
@@ -347,7 +346,7 @@ func TestTheValidityOfPermitsMustAgree(t *testing.T) { // L4
 	if n := told.count("its settings differ"); n != 1 {
 		t.Errorf("the member told of it %d times", n)
 	}
-	for _, m := range c1.store.(*raftstore.Store).Members.List(context.Background()) {
+	for _, m := range c1.store.Members.List(context.Background()) {
 		if m.Name != "c1" {
 			t.Errorf("%s has stayed in the log", m.Name)
 		}
@@ -419,7 +418,7 @@ func TestWhoBeginsALogSaysSoFirst(t *testing.T) {
 		t.Fatal(err)
 	}
 	defer ln.Close()
-	c := &Conductor{cfg: cfg, log: slog.New(slog.DiscardHandler), incarnation: 1, listeners: []net.Listener{ln}, placement: routing.Alone("c1", "", 1, Skills().Drivers)}
+	c := &core{cfg: cfg, log: slog.New(slog.DiscardHandler), incarnation: 1, listeners: []net.Listener{ln}, placement: routing.Alone("c1", "", 1, Skills().Drivers)}
 	c.failed = make(chan error, 4)
 	if err := c.makeConsoles(); err != nil {
 		t.Fatal(err)

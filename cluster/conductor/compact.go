@@ -5,28 +5,17 @@ package conductor
 
 import (
 	"context"
-	"errors"
 
-	"ferrite/persistence"
 	"ferrite/persistence/archive"
 	"ferrite/persistence/datadir"
-	"ferrite/persistence/raftstore"
 )
-
-// Compact implements httpapi.Compactor.
-func (s *shelf) Compact(ctx context.Context, progress persistence.Progress) (persistence.Compaction, error) {
-	if log, ok := s.Store.(*raftstore.Store); ok {
-		return log.Compact(ctx, progress)
-	}
-	return persistence.Compaction{}, errors.New("this conductor has no data folder")
-}
 
 // compactBelow is the free space below which a conductor may be unable to take part in the log.
 const compactBelow = 96 << 20
 
 // makeRoom compacts the data folder before it is opened, if its disk is nearly full. The running store could not do it: it takes no entries
 // then, and raft takes no snapshot before it has applied one. A folder that cannot be opened is reported by the start that follows.
-func (c *Conductor) makeRoom(ctx context.Context) {
+func (c *core) makeRoom(ctx context.Context) {
 	dir := c.cfg.DataDir
 	if free, err := (datadir.Disk{Dir: dir}).Space(); err != nil || free >= compactBelow {
 		return

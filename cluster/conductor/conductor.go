@@ -43,34 +43,61 @@ import (
 	"ferrite/persistence"
 	"ferrite/persistence/datadir"
 	"ferrite/persistence/fact"
+	"ferrite/persistence/raftstore"
 )
 
-// Conductor is one running process's worth of Ferrite.
+// Conductor is one running process's worth of Ferrite. Its own fields are the parts that need the log, which the start fills in one by one.
+// So only the start, what it has started, and its caller may have a Conductor. Everything else has the core, and asks core.serving.
 type Conductor struct {
+	core
+	actorParts
+
+	store       *raftstore.Store
+	identity    string // id of this cluster's log, mixed into message ids (N2)
+	trust       func() node.Trust
+	resources   actors.Resources
+	hop         *routing.Hop
+	router      *cluster.Router   // nil in a lone conductor
+	follower    *routing.Follower // likewise
+	publisher   *notify.Publisher
+	toRabbit    *notify.Publisher // nil = no notifications go to RabbitMQ
+	sensorRelay *rabbit.Relay     // nil = no sensor data does
+	nova        *nova.Caller      // nil = no callbacks to Nova
+
+	once  sync.Once // of Shutdown
+	ended error
+}
+
+// actorParts are the actors and what they need to reach machines.
+type actorParts struct {
+	drivers    map[string]*bmc.Driver // by interface name
+	sharedBMCs *routing.SharedBMCs
+	fleet      *actors.Fleet
+}
+
+// core is the part of a conductor that works without the log, so that it can answer while the start waits. waiting.go has the reasons.
+type core struct {
+	// The stages of the start, in their order. Each is set once, and stays so during the shutdown.
+	opening   atomic.Bool                // the other members are gathered, and the data folder is being read
+	lateStore lateStore                  // the log is open here, but may have no leader; see openLog
+	acting    atomic.Pointer[actorParts] // the actors run; what only they and their drivers call need not check for nil
+	serving   atomic.Pointer[Conductor]  // all parts run; what the API calls only after waits(false) need not check for nil
+
 	cfg          Config
 	incarnation  uint64 // random per process start (S1)
 	log          *slog.Logger
 	claim        *datadir.Claim
-	store        persistence.Store
-	identity     string // id of this cluster's log, mixed into message ids (N2)
 	descriptors  drivers.List
 	catalog      node.Catalog
-	hintPorts    map[string]string      // bound addresses by setting
-	relay        *routing.Relay         // of traps for the nodes of others; nil = there are no other conductors
-	drivers      map[string]*bmc.Driver // by interface name
-	fleet        *actors.Fleet
+	hintPorts    map[string]string // bound addresses by setting
+	relay        *routing.Relay    // of traps for the nodes of others; nil = there are no other conductors
 	consoles     *console.Service
 	ramdiskLogs  *ramdisklogs.Keeper
 	peers        routing.Peers
-	sharedBMCs   *routing.SharedBMCs
 	nats         natsServer // nil = none is embedded
-	publisher    *notify.Publisher
-	toRabbit     *notify.Publisher // nil = no notifications go to RabbitMQ
-	sensorRelay  *rabbit.Relay     // nil = no sensor data does
 	rejections   rabbit.Rejections
-	telling      liveEncoder
+	encoder      liveEncoder
 	glance       *glance.Client                    // nil = no image comes from there
-	nova         *nova.Caller                      // nil = no callbacks to Nova
 	sensors      atomic.Pointer[sensors.Collector] // nil = they are not collected, or not yet
 	board        *problems.Board
 	healthChecks problems.Watcher
@@ -83,40 +110,27 @@ type Conductor struct {
 	listeners    []net.Listener // of the API; its port comes first
 	answers      bool           // the API is served
 	placement    *routing.Placement
-	hop          *routing.Hop
 	teardowns    *teardown.Limiter
-	trust        func() node.Trust // from serving on
-
-	// The API's dependencies, filled in during startup; see waiting.go.
-	stage      atomic.Int32
-	copied     bool                                // there was a copy of the log before; from joining on
-	repairing  atomic.Pointer[persistence.Trouble] // during opening; nil = nothing is damaged
-	imageStats lastKnown[imagecache.Stats]
-	shelf      shelf
-	registered *fact.Many[member]
-	hardware   hardware // from serving on
-	jobs       *bulk.Jobs
-	baselines  baselines
-	resources  actors.Resources // likewise
+	repairing    atomic.Pointer[persistence.Trouble] // while the log opens; nil = nothing is damaged
+	imageStats   lastKnown[imagecache.Stats]
+	registered   *fact.Many[member]
+	jobs         *bulk.Jobs
+	baselines    baselines
 
 	// Cluster only; nil in a lone conductor.
 	gossipKeyring clusterkey.Ring
 	secured       atomic.Pointer[func() *tls.Config] // TLS of the ports between conductors; nil = plaintext
 	membership    *cluster.Membership
 	transport     cluster.Transport
-	router        *cluster.Router
 	starting      context.Context // ends with the start, or with the cause for which it is refused
 	candidate     *founding.Candidate
 	started       func() // marks startup as finished: peers can no longer refuse this conductor
-	follower      *routing.Follower
 	paths         atomic.Pointer[paths.Prober]
 	bmcReach      reach.Watcher
 
 	stopping atomic.Bool
 	failed   chan error
 	steps    []step // how to end what was started, in order of starting
-	once     sync.Once
-	ended    error
 }
 
 // step is one thing that runs; end ends it.
@@ -150,8 +164,8 @@ func Start(ctx context.Context, cfg Config) (*Conductor, error) {
 		cfg.Inspect.BuiltIn = rules
 	}
 	gcburst.Watch()
-	c := &Conductor{cfg: cfg, log: cfg.Logger, failed: make(chan error, 4), incarnation: newIncarnation()}
-	c.registered = &fact.Many[member]{Store: &c.shelf, Row: fact.Conductors}
+	c := &Conductor{core: core{cfg: cfg, log: cfg.Logger, failed: make(chan error, 4), incarnation: newIncarnation()}}
+	c.registered = &fact.Many[member]{Store: &c.lateStore, Row: fact.Conductors}
 	c.descriptors = c.cfg.Descriptors()
 	c.catalog = c.descriptors.Catalog()
 	c.placement = routing.Alone(cfg.Name, cfg.Group, c.incarnation, c.catalog.Drivers)
@@ -167,7 +181,7 @@ func Start(ctx context.Context, cfg Config) (*Conductor, error) {
 	return c, nil
 }
 
-func (c *Conductor) began(name string, end func(context.Context) error) {
+func (c *core) began(name string, end func(context.Context) error) {
 	c.steps = append(c.steps, step{name, end})
 }
 
@@ -192,7 +206,7 @@ func (c *Conductor) Fleet() *actors.Fleet { return c.fleet }
 func (c *Conductor) Store() persistence.Store { return c.store }
 
 // Ready says why requests should not come here, nil = they may.
-func (c *Conductor) Ready() error {
+func (c *core) Ready() error {
 	if c.stopping.Load() {
 		return errors.New("shutting down")
 	}
@@ -203,8 +217,8 @@ func (c *Conductor) Ready() error {
 const fullDisk = "the disk is nearly full: changes of this conductor's nodes are refused until there is room"
 
 // Ails describes what is degraded while requests are still served: reads and requests for other conductors' nodes keep working.
-func (c *Conductor) Ails() string {
-	if c.stage.Load() >= joining && c.store.Stats().DiskLow {
+func (c *core) Ails() string {
+	if log := c.openLog(); log != nil && log.Stats().DiskLow {
 		return fullDisk
 	}
 	return ""
@@ -229,7 +243,7 @@ func (c *Conductor) Shutdown(ctx context.Context) error {
 }
 
 // unwind ends everything, last started first.
-func (c *Conductor) unwind(ctx context.Context) error {
+func (c *core) unwind(ctx context.Context) error {
 	var all []error
 	if api := c.front.Load(); api != nil { // first: it needs all the others
 		if err := api.Shutdown(ctx); err != nil {

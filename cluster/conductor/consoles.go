@@ -17,12 +17,12 @@ import (
 const recordingReserve = 256 << 20
 
 // makeConsoles makes the console service. It calls the store and the fleet only after the actors have started.
-func (c *Conductor) makeConsoles() (err error) {
+func (c *core) makeConsoles() (err error) {
 	c.peers.Placement = c.placement
 	c.consoles, err = console.New(console.Config{
 		Settings: c.cfg.Console, Name: c.cfg.Name, Dir: c.recordingDir(), Peers: &c.peers, Logger: c.log,
-		Node:     func(uuid string) (*node.Node, bool) { return c.store.Node(uuid) },
-		Wake:     func(uuid string) { c.fleet.WakeLine(uuid) },
+		Node:     func(uuid string) (*node.Node, bool) { return c.lateStore.Node(uuid) },
+		Wake:     func(uuid string) { c.acting.Load().fleet.WakeLine(uuid) },
 		DiskFull: c.diskNearlyFull,
 		Shortage: c.recordingShortage,
 	})
@@ -30,17 +30,17 @@ func (c *Conductor) makeConsoles() (err error) {
 }
 
 // diskNearlyFull reports whether recordings and ramdisk logs must pause.
-func (c *Conductor) diskNearlyFull() bool {
+func (c *core) diskNearlyFull() bool {
 	disk := datadir.Disk{Dir: c.cfg.DataDir, MinFree: c.cfg.MinFree}
 	free, err := disk.Space()
 	return err == nil && free < disk.Watermark()+recordingReserve
 }
 
-func (c *Conductor) recordingDir() string { return filepath.Join(c.cfg.DataDir, "console") }
+func (c *core) recordingDir() string { return filepath.Join(c.cfg.DataDir, "console") }
 
 // recordingShortage returns the bytes that old recordings should free. They go shortly before new ones would pause,
 // and before "ferrite doctor" would warn of the disk.
-func (c *Conductor) recordingShortage() int64 {
+func (c *core) recordingShortage() int64 {
 	const margin = 32 << 20
 
 	disk := datadir.Disk{Dir: c.recordingDir(), MinFree: c.cfg.MinFree}
@@ -55,7 +55,7 @@ func (c *Conductor) recordingShortage() int64 {
 }
 
 func (h *hardware) hasSerialLine(n *node.Node) bool {
-	d := h.drivers[n.Interfaces["console"]]
+	d := h.driver(n.Interfaces["console"])
 	return d != nil && d.Serial != nil && h.policyFor(n).Off(n, "console") == ""
 }
 
@@ -63,7 +63,7 @@ func (h *hardware) hasSerialLine(n *node.Node) bool {
 func (c *Conductor) ConsoleStats() console.Stats { return c.consoles.Stats() }
 
 // consoleMetrics collects the figures of the consoles.
-func (c *Conductor) consoleMetrics(out scrape) {
+func (c *core) consoleMetrics(out scrape) {
 	s := c.consoles.Stats()
 	for state, n := range s.Lines {
 		out.add("conductor_console_lines", "Serial lines of this conductor's nodes, by state.", float64(n), prometheus.Labels{"state": string(state)})

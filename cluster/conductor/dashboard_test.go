@@ -31,7 +31,7 @@ func TestAlarmsAndDashboardKnowTheMetrics(t *testing.T) {
 	testwait.Until(t, "a request to a BMC is timed", func() bool { return len(serving.fleet.Latencies()) > 0 })
 	server := httptest.NewTLSServer(nil) // it supplies a certificate
 	defer server.Close()
-	secured := &Conductor{cfg: Config{APITLS: server.TLS}}
+	secured := &core{cfg: Config{APITLS: server.TLS}}
 	ch := make(chan prometheus.Metric, 1)
 	secured.certificateMetrics(ch)
 	require.Len(t, ch, 1)

@@ -15,6 +15,9 @@
 // Start returns when the API answers. Everything that it starts has ended when Shutdown returns. Several conductors may
 // run in one process (tests, benches), each with a folder of its own.
 //
+// The API answers long before the start has ended. So what it calls is a method of core, which lacks the parts that start late and gets
+// them only from an atomic pointer. A method of Conductor has them all. The compiler tells which of the two a new method needs.
+//
 // # Failure
 //
 // Start names the cause of its failure (a taken port, a folder in use, a wrong key) and leaves nothing running. A failure later that

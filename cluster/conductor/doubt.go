@@ -73,7 +73,7 @@ func (c *Conductor) watchPeers() func() *cluster.View {
 
 // followPeersAhead raises doubt for each peer that has entries which this log lacks. Those that are known already count when it returns.
 func (c *Conductor) followPeersAhead(k *doubt.Keeper) {
-	ahead := c.openLog().Members.Ahead()
+	ahead := c.store.Members.Ahead()
 	for len(ahead) > 0 {
 		k.PeerAhead(<-ahead)
 	}
@@ -92,7 +92,7 @@ func (c *Conductor) followPeersAhead(k *doubt.Keeper) {
 // confirmedByPeer reports whether a conductor that was already serving when it was first seen has applied only entries of this log. That
 // it hears the leader proves nothing: the only voter of a pair leads from any folder.
 func (c *Conductor) confirmedByPeer(ctx context.Context, firstSeen *cluster.View) bool {
-	members := c.openLog().Members
+	members := c.store.Members
 	for end := time.Now().Add(witnessWait); ; {
 		following, awaited := c.witnesses(firstSeen)
 		last := len(following)+awaited == 0 || time.Now().After(end)

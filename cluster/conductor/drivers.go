@@ -8,6 +8,7 @@ import (
 	"net/netip"
 	"slices"
 
+	"ferrite/actors"
 	"ferrite/bmc"
 	"ferrite/cluster"
 	"ferrite/cluster/conductor/drivers"
@@ -20,52 +21,56 @@ import (
 func Skills() node.Catalog { return drivers.Skills() }
 
 // witness is that of the fleet, which is made after the drivers and before their first request.
-type witness struct{ c *Conductor }
+type witness struct{ c *core }
 
-func (w witness) Expected(n *node.Node) node.Identity { return w.c.fleet.Witness().Expected(n) }
+func (w witness) fleet() *actors.Fleet { return w.c.acting.Load().fleet }
 
-func (w witness) Host(n *node.Node) string { return w.c.fleet.Witness().Host(n) }
+func (w witness) Expected(n *node.Node) node.Identity { return w.fleet().Witness().Expected(n) }
+
+func (w witness) Host(n *node.Node) string { return w.fleet().Witness().Host(n) }
 
 func (w witness) Reconsider(ctx context.Context, n *node.Node) error {
-	return w.c.fleet.Witness().Reconsider(ctx, n)
+	return w.fleet().Witness().Reconsider(ctx, n)
 }
 
 func (w witness) seeSSH(ctx context.Context, n *node.Node, seen node.SSHSeen) (node.SSHConsole, error) {
-	return w.c.fleet.SSHWitness()(ctx, n, seen)
+	return w.fleet().SSHWitness()(ctx, n, seen)
 }
 
 // host is what this conductor offers its drivers.
-func (c *Conductor) host() bmc.Host {
+func (c *core) host() bmc.Host {
 	return bmc.Host{
 		Name: c.cfg.Name, DataDir: c.cfg.DataDir, Logger: c.log, TLS: c.cfg.APITLS, Go: c.spawn, Serve: c.serveHTTP, OnStop: c.began,
-		Networks:   persistence.NewSetting(c.store, persistence.NetworksKey),
+		Networks:   persistence.NewSetting(&c.lateStore, persistence.NetworksKey),
 		Witness:    witness{c},
-		Neighbours: func(n *node.Node) []*node.Node { return c.sharedBMCs.SameBMC(n) },
+		Neighbours: func(n *node.Node) []*node.Node { return c.acting.Load().sharedBMCs.SameBMC(n) },
 		SSHWitness: witness{c}.seeSSH,
 		Hint: func(from netip.Addr) (nodes int, joined bool) {
-			if c.stage.Load() < serving {
+			s := c.serving.Load()
+			if s == nil {
 				return 0, false
 			}
-			if nodes, joined = c.fleet.Sweep().Hint(from); nodes == 0 {
+			nodes, joined = s.fleet.Sweep().Hint(from)
+			if nodes == 0 {
 				c.relay.Add(from)
 			}
 			return nodes, joined
 		},
 		Demand: func() bmc.Demand {
-			if c.stage.Load() < serving {
-				return bmc.Demand{}
+			if s := c.serving.Load(); s != nil {
+				return s.fleet.Sweep().Demand()
 			}
-			return c.fleet.Sweep().Demand()
+			return bmc.Demand{}
 		},
 	}
 }
 
-func (c *Conductor) takesHints() bool {
+func (c *core) takesHints() bool {
 	return slices.ContainsFunc(c.descriptors, func(d bmc.Descriptor) bool { return d.Hints.Address != "" })
 }
 
 // listenHints opens the ports at which BMCs report events.
-func (c *Conductor) listenHints() (err error) {
+func (c *core) listenHints() (err error) {
 	if c.takesHints() && c.cfg.Cluster != nil {
 		c.relay = routing.NewRelay()
 	}
@@ -92,7 +97,7 @@ func (c *Conductor) ration(v *cluster.View) {
 }
 
 // driverMetrics collects the figures of the drivers.
-func (c *Conductor) driverMetrics(s scrape) {
+func (c *core) driverMetrics(s scrape) {
 	for _, d := range c.descriptors {
 		if d.Metrics == nil {
 			continue

@@ -18,12 +18,13 @@ import (
 	"ferrite/cluster/founding"
 	"ferrite/cluster/join"
 	"ferrite/httpapi"
+	"ferrite/persistence"
 	"ferrite/persistence/datadir"
 	"ferrite/persistence/raftstore"
 )
 
 // gossip joins the other conductors and makes this one's place in the log known. It returns what the store needs.
-func (c *Conductor) gossip(ctx context.Context, keys [][]byte) (*raftstore.Net, error) {
+func (c *core) gossip(ctx context.Context, keys [][]byte) (*raftstore.Net, error) {
 	x := c.cfg.Cluster
 	fresh, err := datadir.Fresh(c.cfg.DataDir)
 	if err != nil {
@@ -104,13 +105,13 @@ func (c *Conductor) gossip(ctx context.Context, keys [][]byte) (*raftstore.Net, 
 	}, nil
 }
 
-func (c *Conductor) isDrained(name string) bool {
+func (c *core) isDrained(name string) bool {
 	m, _ := c.membership.View().Find(name)
 	return m.Draining
 }
 
 // introduce implements cluster.Exchange.
-func (c *Conductor) introduce(ctx context.Context, name, address string, introduction []byte) ([]byte, error) {
+func (c *core) introduce(ctx context.Context, name, address string, introduction []byte) ([]byte, error) {
 	log := c.openLog()
 	if log == nil {
 		return nil, errors.New("the log is not open yet")
@@ -119,7 +120,7 @@ func (c *Conductor) introduce(ctx context.Context, name, address string, introdu
 }
 
 // reach is an address as others reach it.
-func (c *Conductor) reach(addr string) string {
+func (c *core) reach(addr string) string {
 	if c.cfg.Cluster.Advertise == "" {
 		return addr
 	}
@@ -127,7 +128,7 @@ func (c *Conductor) reach(addr string) string {
 	return net.JoinHostPort(c.cfg.Cluster.Advertise, port)
 }
 
-func (c *Conductor) advertisedAPI() string {
+func (c *core) advertisedAPI() string {
 	if c.cfg.PublicEndpoint != "" {
 		return strings.TrimSuffix(c.cfg.PublicEndpoint, "/v1")
 	}
@@ -144,15 +145,15 @@ func (c *Conductor) advertisedAPI() string {
 	return c.cfg.apiScheme() + net.JoinHostPort(host, port)
 }
 
-func (c *Conductor) logAddress(name string) (string, bool) {
+func (c *core) logAddress(name string) (string, bool) {
 	m, ok := c.membership.View().Find(name)
 	return m.Raft, ok && m.Raft != ""
 }
 
-func (c *Conductor) liveNames() []string { return c.membership.View().Names() }
+func (c *core) liveNames() []string { return c.membership.View().Names() }
 
 // stranded implements raftstore.Net.Stranded from gossip.
-func (c *Conductor) stranded() (empty, leaderless []string) {
+func (c *core) stranded() (empty, leaderless []string) {
 	for _, m := range c.membership.View().Members {
 		switch {
 		case m.Fresh:
@@ -165,7 +166,7 @@ func (c *Conductor) stranded() (empty, leaderless []string) {
 }
 
 // lowDisks implements raftstore.Net.LowDisks from gossip.
-func (c *Conductor) lowDisks() (names []string) {
+func (c *core) lowDisks() (names []string) {
 	for _, m := range c.membership.View().Members {
 		if m.Full {
 			names = append(names, m.Name)
@@ -175,28 +176,28 @@ func (c *Conductor) lowDisks() (names []string) {
 }
 
 // fullDisks implements httpapi.Config.FullDisks.
-func (c *Conductor) fullDisks() []string {
+func (c *core) fullDisks() []string {
 	if log := c.openLog(); log != nil {
 		return log.Members.FullDisks()
 	}
 	return nil
 }
 
-func (c *Conductor) agreed() agreement.Settings { return agreement.Of(&c.cfg.Policy) }
+func (c *core) agreed() agreement.Settings { return agreement.Of(&c.cfg.Policy) }
 
-func (c *Conductor) agree(ctx context.Context) error {
-	party := agreement.Party{Settings: c.agreed(), Store: c.store, View: c.living}
+func (c *core) agree(ctx context.Context, store persistence.Store) error {
+	party := agreement.Party{Settings: c.agreed(), Store: store, View: c.living}
 	return party.Agree(ctx)
 }
 
 // sponsor serves join tokens; nil = this conductor refuses them.
-func (c *Conductor) sponsor() httpapi.Joins {
+func (c *core) sponsor() httpapi.Joins {
 	x := c.cfg.Cluster
 	if x == nil || x.Inherited == nil || c.cfg.APITLS == nil {
 		return nil
 	}
 	return &join.Sponsor{
-		Name: c.cfg.Name, Store: &c.shelf, TLS: c.cfg.APITLS, Keys: c.gossipKeyring.Get, Settings: x.Inherited,
+		Name: c.cfg.Name, Store: &c.lateStore, TLS: c.cfg.APITLS, Keys: c.gossipKeyring.Get, Settings: x.Inherited,
 		PolicyNow: c.policyFiles,
 		View:      func() *cluster.View { return c.membership.View() },
 	}

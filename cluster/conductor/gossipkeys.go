@@ -10,7 +10,7 @@ import (
 )
 
 // newKeys installs the current keys. Gossip accepts all of them at once; the other users follow.
-func (c *Conductor) newKeys(keys [][]byte) {
+func (c *core) newKeys(keys [][]byte) {
 	if c.membership == nil {
 		return
 	}

@@ -11,7 +11,6 @@ import (
 	"ferrite/cluster"
 	"ferrite/cluster/routing"
 	"ferrite/internal/sched/ctxtime"
-	"ferrite/persistence/raftstore"
 )
 
 // takers reports whether a View has others that take the nodes of a member.
@@ -23,7 +22,7 @@ func takers(v *cluster.View, name string) bool {
 // handOver gives every node to the others before this conductor stops: it accepts no new nodes, running operations finish here, and
 // another one leads the log.
 func (c *Conductor) handOver(ctx context.Context) {
-	if c.membership == nil || c.fleet == nil || len(c.membership.View().Members) < 2 {
+	if c.membership == nil || len(c.membership.View().Members) < 2 {
 		return
 	}
 	if err := c.membership.SetDraining(true); err != nil {
@@ -48,13 +47,9 @@ func (c *Conductor) handOver(ctx context.Context) {
 			break
 		}
 	}
-	s, ok := c.store.(*raftstore.Store)
-	if !ok {
-		return
-	}
-	hand := s.Members.HandOver
+	hand := c.store.Members.HandOver
 	if !slices.ContainsFunc(c.membership.View().Members, func(m cluster.Member) bool { return m.Name != c.cfg.Name && !m.Draining }) {
-		hand = func(context.Context) error { return s.Members.Yield() } // a member that is also stopping gets no vote
+		hand = func(context.Context) error { return c.store.Members.Yield() } // a member that is also stopping gets no vote
 	}
 	if err := hand(ctx); err != nil {
 		c.log.Info("no other conductor leads the log yet", "error", err)

@@ -16,7 +16,7 @@ const downloadGrace = time.Second
 
 // serveHTTP runs a server beside the API until the conductor ends. Such servers change nothing, so connections that are still open after
 // a short grace are cut, and that is no error: a slow or silent client must not hold up a restart.
-func (c *Conductor) serveHTTP(name string, s *http.Server, ln net.Listener) {
+func (c *core) serveHTTP(name string, s *http.Server, ln net.Listener) {
 	go func() {
 		if err := s.Serve(ln); err != nil && !errors.Is(err, http.ErrServerClosed) {
 			c.log.Error("a server has stopped", "server", name, "error", err)

@@ -10,7 +10,7 @@ import (
 )
 
 // listen binds the port of the API, its Unix socket, or both.
-func (c *Conductor) listen() error {
+func (c *core) listen() error {
 	if c.cfg.APIListener != nil {
 		c.addListener(c.cfg.APIListener)
 	} else if !c.cfg.onlySocket() {
@@ -36,7 +36,7 @@ func (c *Conductor) listen() error {
 	return nil
 }
 
-func (c *Conductor) addListener(ln net.Listener) {
+func (c *core) addListener(ln net.Listener) {
 	c.listeners = append(c.listeners, ln)
 	c.began("port of the API", func(context.Context) error {
 		_ = ln.Close() // the server has usually closed it already
@@ -45,7 +45,7 @@ func (c *Conductor) addListener(ln net.Listener) {
 }
 
 // dialAPI connects to this conductor's own API, whatever the address is.
-func (c *Conductor) dialAPI(ctx context.Context, _, _ string) (net.Conn, error) {
+func (c *core) dialAPI(ctx context.Context, _, _ string) (net.Conn, error) {
 	own := c.listeners[0].Addr()
 	return new(net.Dialer).DialContext(ctx, own.Network(), own.String())
 }

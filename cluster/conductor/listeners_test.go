@@ -41,13 +41,13 @@ func TestAListenerHearsTheRestoreAfterARestart(t *testing.T) { // N2, N4
 
 func TestOnlyListenersThatCanReturnAreAwaited(t *testing.T) {
 	for name, c := range map[string]struct {
-		conductor *Conductor
+		conductor *core
 		want      time.Duration
 	}{
-		"a restart":         {&Conductor{copied: true, cfg: Config{NATSListen: "127.0.0.1:4222"}}, reconnectTime},
-		"a first start":     {&Conductor{cfg: Config{NATSListen: "127.0.0.1:4222"}}, 0},
-		"a random port":     {&Conductor{copied: true, cfg: Config{NATSListen: "127.0.0.1:0"}}, 0},
-		"the site's server": {&Conductor{copied: true, cfg: Config{NATSListen: "127.0.0.1:4222", NATSURL: "nats://127.0.0.1:4223"}}, 0},
+		"a restart":         {&core{lateStore: lateStore{copied: true}, cfg: Config{NATSListen: "127.0.0.1:4222"}}, reconnectTime},
+		"a first start":     {&core{cfg: Config{NATSListen: "127.0.0.1:4222"}}, 0},
+		"a random port":     {&core{lateStore: lateStore{copied: true}, cfg: Config{NATSListen: "127.0.0.1:0"}}, 0},
+		"the site's server": {&core{lateStore: lateStore{copied: true}, cfg: Config{NATSListen: "127.0.0.1:4222", NATSURL: "nats://127.0.0.1:4223"}}, 0},
 	} {
 		assert.Equal(t, c.want, c.conductor.waitForListeners(), name)
 	}

@@ -15,7 +15,6 @@ import (
 	"ferrite/internal/testkit/slow"
 	"ferrite/internal/testkit/testwait"
 	"ferrite/node"
-	"ferrite/persistence/raftstore"
 )
 
 // loglinks returns three conductors, and a func that cuts the third one off from the log alone: its gossip and the calls between the
@@ -52,7 +51,7 @@ func TestAnOwnerWithoutTheLogKeepsNobodyWaiting(t *testing.T) { // S6, S7
 	c1, c3 := cs[0], cs[2]
 	testwait.Until(t, "all are together", func() bool {
 		leader, _, _ := c1.store.Role()
-		return leader != "" && leader != "c3" && len(c1.store.(*raftstore.Store).Members.Voters()) == 3
+		return leader != "" && leader != "c3" && len(c1.store.Members.Voters()) == 3
 	})
 	var mine *node.Node
 	for i := 0; mine == nil; i++ {

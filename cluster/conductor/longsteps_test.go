@@ -16,7 +16,6 @@ import (
 	"ferrite/internal/testkit/testwait"
 	"ferrite/node"
 	"ferrite/persistence/archive"
-	"ferrite/persistence/raftstore"
 )
 
 // cleanSteps returns the member of a request with so many steps that do nothing, between others.
@@ -49,9 +48,9 @@ func TestStepsCostTheLogInProportionToTheirNumber(t *testing.T) { // L7
 	r.storesSteps("n")
 	r.move("n", "unhold", "", "manageable")
 	logged := func(steps int) float64 {
-		before := r.c.store.(*raftstore.Store).LogFigures().Bytes
+		before := r.c.store.LogFigures().Bytes
 		r.move("n", "clean", cleanSteps("", steps, ""), "manageable")
-		return float64(r.c.store.(*raftstore.Store).LogFigures().Bytes - before)
+		return float64(r.c.store.LogFigures().Bytes - before)
 	}
 	short, long := logged(100), logged(1000)
 	t.Logf("1,000 steps: %.0f bytes; 100 steps: %.0f bytes", long, short)

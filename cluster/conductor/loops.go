@@ -11,11 +11,10 @@ import (
 
 	"ferrite/internal/sched/ctxtime"
 	"ferrite/persistence"
-	"ferrite/persistence/raftstore"
 )
 
 // spawn runs a loop that ends with its context.
-func (c *Conductor) spawn(name string, run func(context.Context) error) {
+func (c *core) spawn(name string, run func(context.Context) error) {
 	ctx, cancel := context.WithCancel(context.Background())
 	done := make(chan struct{})
 	go func() {
@@ -38,15 +37,14 @@ func (c *Conductor) spawn(name string, run func(context.Context) error) {
 
 // leading makes a loop that runs only while this conductor leads the log: there is one publisher (N2).
 func (c *Conductor) leading(run func(context.Context) error) func(context.Context) error {
-	store, ok := c.store.(*raftstore.Store)
-	if !ok || c.cfg.Cluster == nil {
+	if c.cfg.Cluster == nil {
 		return run
 	}
 	return func(ctx context.Context) error {
-		for store.AwaitRole(ctx, true) {
+		for c.store.AwaitRole(ctx, true) {
 			turn, end := context.WithCancel(ctx)
 			go func() {
-				store.AwaitRole(turn, false)
+				c.store.AwaitRole(turn, false)
 				end()
 			}()
 			err := run(turn)

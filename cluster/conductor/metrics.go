@@ -122,21 +122,21 @@ func (s scrape) histogram(name, help string, count uint64, sum float64, buckets 
 var ageBuckets = []float64{1, 2, 5, 10, 20, 45, 60, 90, 120, 300, 900}
 
 // ownMetrics reads the conductor's figures. No series is per node.
-func (c *Conductor) ownMetrics(s scrape) {
+func (c *core) ownMetrics(s scrape) {
 	s.add("conductor_info", "This conductor.", 1, prometheus.Labels{"name": c.cfg.Name, "version": c.cfg.Version, "go": runtime.Version()})
 	c.troubleMetrics(s)
 	c.logOutputMetrics(s)
 	c.pathMetrics(s)
 	c.reachMetrics(s)
-	at := c.stage.Load()
-	if at < joining {
+	serving, log := c.serving.Load(), c.openLog()
+	if log == nil {
 		return // there is no log to report on
 	}
-	s.add("conductor_doubt", "1 while the data folder may be older than the machines, so that none is erased, deployed or reset.", oneIf(doubt.Read(c.store).Open()), nil)
+	s.add("conductor_doubt", "1 while the data folder may be older than the machines, so that none is erased, deployed or reset.", oneIf(doubt.Read(log).Open()), nil)
 	teardownLimit{c}.report(s)
 	s.add("conductor_key_rotation_seconds", "How long a rotation of the cluster key, or the dropping of the old key, has been going on; 0 = neither is.",
 		c.keys.RotatingFor().Seconds(), nil)
-	f := c.figures()
+	f := c.figures(log)
 	for _, row := range metrics {
 		s.add(row.name, row.help, row.value(f), nil)
 	}
@@ -146,9 +146,13 @@ func (c *Conductor) ownMetrics(s scrape) {
 	for state, n := range f.base.ByPower {
 		s.add("conductor_nodes_power", "Nodes by power state.", float64(n), prometheus.Labels{"power_state": state})
 	}
-	if at < serving {
-		return
+	if serving != nil {
+		serving.servingMetrics(s, f)
 	}
+}
+
+// servingMetrics sends the figures of the parts that start last.
+func (c *Conductor) servingMetrics(s scrape, f figures) {
 	nodeMetrics(s, c.store, time.Now())
 	jobMetrics(s, c.jobs.List())
 	if c.publisher != nil {
@@ -176,7 +180,7 @@ func (c *Conductor) ownMetrics(s scrape) {
 }
 
 // logOutputMetrics sends the figures of the log's output, which cannot report its own trouble.
-func (c *Conductor) logOutputMetrics(s scrape) {
+func (c *core) logOutputMetrics(s scrape) {
 	output := c.cfg.LogOutput.Stats()
 	s.add("conductor_log_delay_seconds", "How long the oldest line has waited for the log's output.", output.Delay.Seconds(), nil)
 	s.add("conductor_log_dropped_total", "Log lines that were dropped because the output was blocked or closed, audit lines included.", float64(output.Dropped.Audit+output.Dropped.Other), nil)
@@ -229,7 +233,7 @@ func (c *Conductor) ageMetrics(out scrape) {
 }
 
 // metricsHandler serves /metrics.
-func (c *Conductor) metricsHandler(answers prometheus.Collector) http.Handler {
+func (c *core) metricsHandler(answers prometheus.Collector) http.Handler {
 	r := prometheus.NewRegistry()
 	r.MustRegister(answers)
 	r.MustRegister(collectors.NewGoCollector(), collectors.NewProcessCollector(collectors.ProcessCollectorOpts{}))

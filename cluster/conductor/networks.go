@@ -13,8 +13,8 @@ import (
 )
 
 // instanceNetwork asks a network driver with the skill Addresses for those of the node's VIFs.
-func (c *Conductor) instanceNetwork(ctx context.Context, n *node.Node) (map[string]any, error) {
-	return c.drivers[n.Interfaces["network"]].Steps.(bmc.NetworkDescriber).InstanceNetwork(ctx, inventory.Records{
-		Ports: persistence.Of[inventory.Port](c.store, n.UUID), Groups: persistence.Of[inventory.Portgroup](c.store, n.UUID),
+func (c *core) instanceNetwork(ctx context.Context, n *node.Node) (map[string]any, error) {
+	return c.acting.Load().drivers[n.Interfaces["network"]].Steps.(bmc.NetworkDescriber).InstanceNetwork(ctx, inventory.Records{
+		Ports: persistence.Of[inventory.Port](&c.lateStore, n.UUID), Groups: persistence.Of[inventory.Portgroup](&c.lateStore, n.UUID),
 	})
 }

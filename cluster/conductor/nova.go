@@ -45,12 +45,12 @@ func (c *Conductor) callback(ctx context.Context) error {
 // tellsNova reports whether Nova's power callback is enabled and has an endpoint.
 func (c Config) tellsNova() bool { return c.NovaPower && c.Nova.Enabled() }
 
-// encoder writes the notifications of a change, and Nova's record.
-func (c *Conductor) encoder() actors.Encoder {
+// eventEncoder writes the notifications of a change, and Nova's record.
+func (c *Conductor) eventEncoder() actors.Encoder {
 	if c.nova == nil {
-		return &c.telling
+		return &c.encoder
 	}
-	return &nova.Encoder{Inner: &c.telling, Logger: c.log}
+	return &nova.Encoder{Inner: &c.encoder, Logger: c.log}
 }
 
 // subnetTopic returns the topic of subnet outages, "" = none. It is the first topic, so that a stream captures them.

@@ -14,7 +14,7 @@ import (
 )
 
 // announcedDrivers is this conductor's cluster.Member.Drivers.
-func (c *Conductor) announcedDrivers() string { return routing.DriversOf(&c.cfg.Policy).Encode() }
+func (c *core) announcedDrivers() string { return routing.DriversOf(&c.cfg.Policy).Encode() }
 
 // own turns gossip's View into the one that places nodes.
 func (c *Conductor) own(v *cluster.View) *cluster.View {
@@ -46,9 +46,6 @@ func (c *Conductor) warnOfDrivers() {
 
 // warnOfLastWatch logs the firmware work that only this conductor can watch. It is called while the operator can still keep the driver (S17).
 func (c *Conductor) warnOfLastWatch() {
-	if c.stage.Load() < serving {
-		return
-	}
 	for _, what := range admin.WatchOf(c.store, c.placement.Newest(), c.cfg.Name, &c.cfg.Policy).OnlyBy(c.cfg.Name) {
 		c.log.Warn(what)
 	}

@@ -45,26 +45,26 @@ func leave(ctx context.Context, s persistence.Store, name string) error {
 	return nil
 }
 
-// kept is the outbox as the API shows it.
-type kept struct {
+// storedNotifications is the outbox as the API shows it.
+type storedNotifications struct {
 	store   persistence.Store
-	telling *liveEncoder
+	encoder *liveEncoder
 }
 
 // Level returns the current notification_level.
-func (k kept) Level() string { return k.telling.inner.Load().Level }
+func (s storedNotifications) Level() string { return s.encoder.inner.Load().Level }
 
 // Applied is the newest revision in the local replica.
-func (k kept) Applied() node.Rev { return k.store.Applied() }
+func (s storedNotifications) Applied() node.Rev { return s.store.Applied() }
 
 // Kept returns NATS's events at or after a position, without waiting for more.
-func (k kept) Kept(rev node.Rev, index, limit int) ([]notify.Packet, error) {
+func (s storedNotifications) Kept(rev node.Rev, index, limit int) ([]notify.Packet, error) {
 	now, cancel := context.WithCancel(context.Background())
 	cancel() // return the available events without blocking
 	var out []notify.Packet
-	cluster := knownIdentity(k.store)
+	cluster := knownIdentity(s.store)
 	for after := index - 1; ; {
-		events, err := k.store.Outbox(now, rev, after, limit)
+		events, err := s.store.Outbox(now, rev, after, limit)
 		if errors.Is(err, context.Canceled) {
 			return out, nil
 		}

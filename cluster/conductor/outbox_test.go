@@ -31,7 +31,7 @@ func tell(t *testing.T, s persistence.Store, subjects ...string) {
 func TestKept(t *testing.T) {
 	s := memory.New(memory.Options{})
 	defer s.Close()
-	k := kept{store: s}
+	k := storedNotifications{store: s}
 	if got, err := k.Kept(0, 0, 9); err != nil || len(got) != 0 {
 		t.Fatalf("an empty outbox: %v %v", got, err)
 	}

@@ -16,7 +16,7 @@ import (
 
 // watchPaths begins to probe the other members, and to take requests that come by a detour. serve answers those.
 func (c *Conductor) watchPaths(serve func(context.Context, []byte) []byte) {
-	members := c.openLog().Members
+	members := c.store.Members
 	detours := cluster.NewRouter(cluster.Detour{Carrier: members.Carrier(), Name: c.cfg.Name}, serve)
 	c.began("detours", func(context.Context) error { return detours.Close() })
 	channels := []paths.Channel{
@@ -48,7 +48,7 @@ func (c *Conductor) probeRoute(_ context.Context, m cluster.Member) error {
 
 // pathToUnseenLeader returns the path that keeps the log's leader out of this conductor's View; nil = it is in there.
 // The prober cannot find that one, because it follows the View.
-func (c *Conductor) pathToUnseenLeader() *paths.Broken {
+func (c *core) pathToUnseenLeader() *paths.Broken {
 	leader := c.placement.UnseenLeader()
 	if leader == "" {
 		return nil
@@ -57,7 +57,7 @@ func (c *Conductor) pathToUnseenLeader() *paths.Broken {
 }
 
 // broken returns all broken paths from this conductor.
-func (c *Conductor) broken() []paths.Broken {
+func (c *core) broken() []paths.Broken {
 	all := slices.Clone(c.paths.Load().Broken())
 	if b := c.pathToUnseenLeader(); b != nil {
 		all = append(all, *b)
@@ -66,7 +66,7 @@ func (c *Conductor) broken() []paths.Broken {
 }
 
 // brokenPaths implements raftstore.Net.Warnings.
-func (c *Conductor) brokenPaths() (warnings []string) {
+func (c *core) brokenPaths() (warnings []string) {
 	for _, b := range c.broken() {
 		warnings = append(warnings, b.String())
 	}
@@ -74,7 +74,7 @@ func (c *Conductor) brokenPaths() (warnings []string) {
 }
 
 // pathMetrics sends the number of broken paths for each port.
-func (c *Conductor) pathMetrics(s scrape) {
+func (c *core) pathMetrics(s scrape) {
 	broken := map[paths.Port]float64{}
 	for _, b := range c.broken() {
 		broken[b.Port]++

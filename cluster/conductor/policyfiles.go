@@ -17,7 +17,7 @@ func ReadPolicyFiles(paths []string) (map[string]policy.Entry, error) {
 	return httpapi.ReadPolicyFiles(paths)
 }
 
-func (c *Conductor) policyFiles() policy.Files { return c.front.Load().PolicyFiles() }
+func (c *core) policyFiles() policy.Files { return c.front.Load().PolicyFiles() }
 
 func (c *Conductor) reloadPolicy(next Config) error {
 	if next.AuthStrategy != c.cfg.AuthStrategy { // that needs a restart, and until then the rules must stay
@@ -47,7 +47,7 @@ func (c *Conductor) recordDigest(ctx context.Context) error {
 }
 
 // policyPeers lists the policies that the living conductors obey.
-func (c *Conductor) policyPeers() (peers []httpapi.PolicyPeer) {
+func (c *core) policyPeers() (peers []httpapi.PolicyPeer) {
 	view := c.living()
 	for name, m := range c.registered.All() {
 		if _, alive := view.Find(name); alive {

@@ -6,7 +6,6 @@ package conductor
 import (
 	"net/http"
 
-	"ferrite/bmc"
 	"ferrite/cluster/conductor/internal/glancesource"
 	"ferrite/deploy/preflight"
 )
@@ -20,11 +19,8 @@ type ImageSource interface {
 }
 
 // preflight wires the checks that a provision request makes at other servers.
-func (c *Conductor) preflight() *preflight.Checker {
-	checker := &preflight.Checker{
-		Planner: &c.hardware, Find: c.cfg.Direct.Finder(), Logger: c.log,
-		Drivers: func(name string) *bmc.Driver { return c.hardware.drivers[name] },
-	}
+func (c *core) preflight(hw *hardware) *preflight.Checker {
+	checker := &preflight.Checker{Planner: hw, Drivers: hw.driver, Find: c.cfg.Direct.Finder(), Logger: c.log}
 	if c.glance != nil {
 		checker.Sources = append(checker.Sources, glancesource.Source{Client: c.glance})
 	}

@@ -26,14 +26,14 @@ type HealthSettings struct {
 func (s HealthSettings) on() bool { return s.Enabled && s.Interval > 0 }
 
 // newBoard makes the board before the store is open, like all parts of the API.
-func (c *Conductor) newBoard() *problems.Board {
+func (c *core) newBoard() *problems.Board {
 	settings := func() actors.Settings {
-		if c.stage.Load() < serving {
-			return c.cfg.Settings
+		if s := c.serving.Load(); s != nil {
+			return s.fleet.Settings()
 		}
-		return c.fleet.Settings()
+		return c.cfg.Settings
 	}
-	return problems.NewBoard(&c.shelf, problems.Config{
+	return problems.NewBoard(&c.lateStore, problems.Config{
 		Host:    c.cfg.Name,
 		Enabled: func() bool { return c.cfg.Health.on() && settings().SyncInterval > 0 }, // the checks follow the power sync
 		Watched: c.isWatched,
@@ -42,7 +42,7 @@ func (c *Conductor) newBoard() *problems.Board {
 }
 
 // isWatched reports whether a node's owner has registered that it checks health. That depends on its settings.
-func (c *Conductor) isWatched(n *node.Node) bool {
+func (c *core) isWatched(n *node.Node) bool {
 	owner := c.registered.Find(c.placement.Owner(n))
 	return owner != nil && owner.ChecksHealth
 }

@@ -13,7 +13,6 @@ import (
 	"ferrite/internal/sched/ctxtime"
 	"ferrite/notify"
 	"ferrite/persistence"
-	"ferrite/persistence/raftstore"
 )
 
 // sendToRabbit starts the publisher for RabbitMQ, if the settings ask for one (N5). A broker that cannot be reached stops nothing.
@@ -98,11 +97,7 @@ func (c *Conductor) relaySensors() (offer func([]notify.Packet), err error) {
 
 // rabbitMetrics takes the backlog from the log, so that it also shows under a leader that does not send to RabbitMQ.
 func (c *Conductor) rabbitMetrics(s scrape) {
-	store, ok := c.store.(*raftstore.Store)
-	if !ok {
-		return
-	}
-	waiting, age := store.Unsent(rabbit.Cursor, time.Now())
+	waiting, age := c.store.Unsent(rabbit.Cursor, time.Now())
 	s.add("conductor_rabbitmq_backlog", "Events in the outbox that wait for RabbitMQ; every conductor knows it: take max, not sum.",
 		float64(waiting), nil)
 	s.add("conductor_rabbitmq_backlog_seconds", "The age of the oldest event that waits for RabbitMQ.", age.Seconds(), nil)

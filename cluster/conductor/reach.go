@@ -36,8 +36,8 @@ func (c *Conductor) watchReach() {
 }
 
 // nameOfNode returns a node's name, or its UUID if it has none.
-func (c *Conductor) nameOfNode(uuid string) string {
-	if n, found := c.store.Node(uuid); found && n.Name != "" {
+func (c *core) nameOfNode(uuid string) string {
+	if n, found := c.lateStore.Node(uuid); found && n.Name != "" {
 		return n.Name
 	}
 	return uuid
@@ -92,7 +92,7 @@ func (c *Conductor) hasUniqueDrivers() (unique bool) {
 	return unique
 }
 
-func (c *Conductor) reachMetrics(s scrape) {
+func (c *core) reachMetrics(s scrape) {
 	s.add("conductor_bmc_subnets_lost", "Subnets with BMCs that answer other conductors, but not this one.",
 		float64(len(c.bmcReach.Report().Subnets)), nil)
 }

@@ -46,7 +46,7 @@ func (c *Conductor) Reload(next Config) error {
 		c.warnOfLastWatch()
 	}
 	trust.Reload()
-	c.telling.inner.Store(e)
+	c.encoder.inner.Store(e)
 	next.SubnetTopic, next.EventFormat = next.subnetTopic(), next.NotificationFormat
 	c.fleet.Update(next.Settings)
 	return nil
@@ -64,9 +64,9 @@ func (l *liveEncoder) Encode(n node.Notice) ([]notify.Message, error) {
 
 // Alive reports whether this conductor works: a log write returns and the API responds, both before ctx ends. A refused write (a full
 // disk, where reads still work) passes; a hanging one fails, unless the whole disk hangs. A conductor that waits for the others skips the write.
-func (c *Conductor) Alive(ctx context.Context) error {
-	if c.stage.Load() == serving {
-		if err := c.writesOrWaitsForDisk(ctx); err != nil {
+func (c *core) Alive(ctx context.Context) error {
+	if s := c.serving.Load(); s != nil {
+		if err := s.writesOrWaitsForDisk(ctx); err != nil {
 			return err
 		}
 	}

@@ -11,7 +11,7 @@ import (
 
 // noteRepair receives what the start is repairing. That may take long, so a lone conductor answers meanwhile too, and says why it is not
 // ready.
-func (c *Conductor) noteRepair(t persistence.Trouble) {
+func (c *core) noteRepair(t persistence.Trouble) {
 	c.repairing.Store(&t)
 	c.answer()
 }

@@ -58,7 +58,7 @@ func (c *Conductor) requestTimes() map[string]sensors.Timer {
 }
 
 // sensorMetrics sends the figures of the rounds, if those are wanted.
-func (c *Conductor) sensorMetrics(out scrape) {
+func (c *core) sensorMetrics(out scrape) {
 	if !c.cfg.Sensors.Wanted() {
 		return
 	}

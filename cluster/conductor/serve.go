@@ -37,43 +37,44 @@ import (
 )
 
 // makeAPI makes the HTTP front, which reads the users' file. It serves once answer is called; waiting.go explains how its parts arrive.
-func (c *Conductor) makeAPI() error {
+func (c *core) makeAPI() error {
 	self := member{Hostname: c.cfg.Name, Group: c.cfg.Group}
-	c.hardware.policy, c.hardware.catalog, c.hardware.place = c.cfg.Policy, c.catalog, c.placement
-	c.jobs = bulk.NewJobs(&c.shelf, node.Owner{Name: c.cfg.Name, Incarnation: c.incarnation})
+	hw := &hardware{policy: c.cfg.Policy, catalog: c.catalog, place: c.placement, serving: &c.serving}
+	c.jobs = bulk.NewJobs(&c.lateStore, node.Owner{Name: c.cfg.Name, Incarnation: c.incarnation})
 	c.jobs.PerProject = c.cfg.JobsPerProject
-	c.baselines.Watcher = drift.New(&c.shelf)
+	c.baselines.Watcher = drift.New(&c.lateStore)
 	c.board = c.newBoard()
-	plan := func(n *node.Node, m node.SetProvision) flowplan.Plan { return c.fleet.Plan(n, m) } // the fleet starts later
-	c.teardowns = teardown.NewLimiter(&c.shelf, c.cfg.MaxTeardowns, plan, c.log)
-	c.resources = actors.Resources{Store: &c.shelf, Logger: c.log}
-	c.telling.inner.Store(&notify.Encoder{Host: c.cfg.Name, Level: c.cfg.NotificationLevel, Format: c.cfg.NotificationFormat, Topics: c.cfg.Topics})
+	plan := func(n *node.Node, m node.SetProvision) flowplan.Plan { return c.acting.Load().fleet.Plan(n, m) }
+	c.teardowns = teardown.NewLimiter(&c.lateStore, c.cfg.MaxTeardowns, plan, c.log)
+	c.encoder.inner.Store(&notify.Encoder{Host: c.cfg.Name, Level: c.cfg.NotificationLevel, Format: c.cfg.NotificationFormat, Topics: c.cfg.Topics})
 	answers := newAPIAnswers()
 	api, err := newAPI(c.cfg, httpapi.Config{
-		Commands: entry{c}, Store: &c.shelf, Health: c, Waits: c.waits, StartWait: c.startWait(),
+		Commands: entry{c}, Store: &c.lateStore, Health: c, Waits: c.waits, StartWait: c.startWait(),
 		Metrics: c.metricsHandler(answers), Observe: answers.observe,
 		Dashboard: web.File, Hosts: c.cfg.APIHosts, Keys: c.signers.InUse, Place: c.cfg.UIPlace, Planner: enroll.Planner(c.catalog),
-		SetMemberState: admin.API(c.parts).SetMemberState, SyncInterval: c.syncInterval, VNC: c.cfg.VNC, Screen: c.hardware.screen, VIFs: &c.hardware,
+		SetMemberState: admin.API(c.parts).SetMemberState, SyncInterval: c.syncInterval, VNC: c.cfg.VNC, Screen: hw.screen, VIFs: hw,
 		Members:  &members{self: self, all: c.registered, alive: c.living, place: c.placement, policy: &c.cfg.Policy},
-		Hardware: &c.hardware, Resources: &c.resources, Discovery: c.cfg.Discovery, BIOSBootLoader: c.cfg.Direct.BIOSBootLoader, ImageFormats: c.cfg.Direct.Formats, Jobs: c.jobs,
+		Hardware: hw, Resources: entry{c}, Discovery: c.cfg.Discovery, BIOSBootLoader: c.cfg.Direct.BIOSBootLoader, ImageFormats: c.cfg.Direct.Formats, Jobs: c.jobs,
 		Logger: c.log, TLS: c.cfg.limitedAPITLS(), PublicEndpoint: c.cfg.PublicEndpoint, Proxy: c.cfg.Proxy, Limits: c.cfg.APILimits,
 		Placement:   func() uint64 { return c.placement.View().Digest() },
-		RamdiskLogs: c.ramdiskLogs, Consoles: c.consoles, HasSerialLine: c.hardware.hasSerialLine, ConsoleAccess: c.cfg.ConsoleAccess,
+		RamdiskLogs: c.ramdiskLogs, Consoles: c.consoles, HasSerialLine: hw.hasSerialLine, ConsoleAccess: c.cfg.ConsoleAccess,
 		TypeThroughShell: c.cfg.TypeThroughShell, AgentTLS: c.cfg.Direct.AgentTLS,
 		NameRequesters: c.cfg.Rabbit.Enabled(),
 		CacheState:     c.cacheState, Baselines: c.baselines.Watcher, Problems: c.board,
 		Lookups:   selector.Lookups{"machine_health": func(n *node.Node) []string { return []string{c.board.HealthOf(n)} }},
 		Confirmed: c.confirmedAt, SensorHealth: c.sensorHealth,
-		Notifications: kept{&c.shelf, &c.telling}, Compactor: &c.shelf, Secrets: c.keys, Cluster: admin.API(c.parts),
-		Doubts: doubts{&c.shelf}, Teardowns: teardownLimit{c}, Joins: c.sponsor(), NetworkTraits: c.cfg.NetworkTraits, Guards: &c.cfg.Guards, FailFlows: c.cfg.PreflightFailure == "fail",
-		SharedBMC:  func(n *node.Node, sees func(*node.Node) bool) string { return c.sharedBMCs.Warning(n, sees) },
-		AutoCleans: func(n *node.Node) bool { return c.fleet.AutoCleans(n) },
-		Children:   func(uuid string) []string { return c.fleet.Family.Children(uuid) },
-		Preflight:  c.preflight(),
+		Notifications: storedNotifications{&c.lateStore, &c.encoder}, Compactor: &c.lateStore, Secrets: c.keys, Cluster: admin.API(c.parts),
+		Doubts: doubts{&c.lateStore}, Teardowns: teardownLimit{c}, Joins: c.sponsor(), NetworkTraits: c.cfg.NetworkTraits, Guards: &c.cfg.Guards, FailFlows: c.cfg.PreflightFailure == "fail",
+		SharedBMC: func(n *node.Node, sees func(*node.Node) bool) string {
+			return c.acting.Load().sharedBMCs.Warning(n, sees)
+		},
+		AutoCleans: func(n *node.Node) bool { return c.acting.Load().fleet.AutoCleans(n) },
+		Children:   func(uuid string) []string { return c.acting.Load().fleet.Family.Children(uuid) },
+		Preflight:  c.preflight(hw),
 		FullDisks:  c.fullDisks,
 		UserPeers:  c.userPeers, PolicyPeers: c.policyPeers,
 		Lineage: c.lineage, Versions: versions{c}, DiskUsers: c.cfg.Direct.DiskUsers, LacksRamdisk: c.lacksRamdisk,
-		Holders: func(n *node.Node, i node.Identity) []*node.Node { return c.sharedBMCs.Holders(n, i) },
+		Holders: func(n *node.Node, i node.Identity) []*node.Node { return c.acting.Load().sharedBMCs.Holders(n, i) },
 	})
 	if err != nil {
 		return err
@@ -89,15 +90,15 @@ func CheckNetworkTraits(file string) error {
 }
 
 // syncInterval follows reloads. It is 0 until the power sync runs.
-func (c *Conductor) syncInterval() time.Duration {
-	if c.stage.Load() != serving {
-		return 0
+func (c *core) syncInterval() time.Duration {
+	if s := c.serving.Load(); s != nil {
+		return s.fleet.Settings().SyncInterval
 	}
-	return c.fleet.Settings().SyncInterval
+	return 0
 }
 
 // answer starts serving the API, unless that has begun. Only the start calls it.
-func (c *Conductor) answer() {
+func (c *core) answer() {
 	if c.answers {
 		return
 	}
@@ -113,19 +114,19 @@ func (c *Conductor) answer() {
 }
 
 // confirmedAt is when a node's BMC confirmed its power state last, zero = not yet.
-func (c *Conductor) confirmedAt(uuid string) time.Time {
-	if c.stage.Load() < serving {
-		return time.Time{}
+func (c *core) confirmedAt(uuid string) time.Time {
+	if s := c.serving.Load(); s != nil {
+		return s.fleet.Sweep().ConfirmedAt(uuid)
 	}
-	return c.fleet.Sweep().ConfirmedAt(uuid)
+	return time.Time{}
 }
 
 // sensorHealth returns a node's latest sensor health, nil = none yet.
-func (c *Conductor) sensorHealth(uuid string) *node.Health {
-	if c.stage.Load() < serving {
-		return nil
+func (c *core) sensorHealth(uuid string) *node.Health {
+	if s := c.serving.Load(); s != nil {
+		return s.fleet.Sweep().Health(uuid)
 	}
-	return c.fleet.Sweep().Health(uuid)
+	return nil
 }
 
 // serve is the end of the start: all requests are served from here on.
@@ -133,13 +134,12 @@ func (c *Conductor) serve(ctx context.Context, keeper *doubt.Keeper) error {
 	if err := c.register(ctx); err != nil {
 		return err
 	}
-	c.hardware.Fleet, c.hardware.drivers = c.fleet, c.drivers
-	c.resources.Encoder = c.encoder()
+	c.resources = actors.Resources{Store: c.store, Encoder: c.eventEncoder(), Logger: c.log}
 	allocator := &actors.Allocator{Store: c.store, Resources: &c.resources, Do: c.hop.Do, KeptOut: c.keptOut, GateFacts: c.fleet.GateFacts, Logger: c.log}
 	c.spawn("teardown limit", c.teardowns.Run)
 	c.spawn("allocations", c.leading(allocator.Run))
 	c.trust = keeper.Trust
-	c.stage.Store(serving)
+	c.serving.Store(c)
 	c.spawn("API tokens", c.front.Load().KeepTokens)
 	c.spawn("idempotency keys", c.leading(c.front.Load().ExpireReceipts))
 	c.spawn("policy digest", c.announcePolicy)
@@ -190,7 +190,7 @@ func (c *Conductor) register(ctx context.Context) error {
 }
 
 // profile serves pprof on a loopback port when asked to.
-func (c *Conductor) profile() error {
+func (c *core) profile() error {
 	if c.cfg.PprofListen == "" {
 		return nil
 	}

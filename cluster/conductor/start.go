@@ -55,7 +55,7 @@ func (c *Conductor) start(ctx context.Context) error {
 
 // prepare binds all ports and reads all files before any other conductor learns of this one: a later failure would leave peers waiting
 // for it.
-func (c *Conductor) prepare(ctx context.Context) error {
+func (c *core) prepare(ctx context.Context) error {
 	if err := c.cfg.vacant(); err != nil {
 		return err
 	}
@@ -97,8 +97,8 @@ func (c *Conductor) settle(ctx context.Context) error {
 	if err := again(ctx, func() error { _, err := c.store.ReadIndex(ctx); return err }); err != nil {
 		return fmt.Errorf("the log did not come up: %w", err)
 	}
-	if s, ok := c.store.(*raftstore.Store); ok && c.membership != nil {
-		c.candidate.MeetVoters(ctx, s.Members.Voters)
+	if c.membership != nil {
+		c.candidate.MeetVoters(ctx, c.store.Members.Voters)
 	}
 	if err := again(ctx, func() (err error) { c.identity, err = identity(ctx, c.store); return err }); err != nil {
 		return fmt.Errorf("the cluster's id: %w", err)
@@ -110,20 +110,18 @@ func (c *Conductor) settle(ctx context.Context) error {
 		c.placement.Set(c.own(c.membership.View()))
 		c.started()
 	}
-	if err := again(ctx, func() error { return c.agree(ctx) }); err != nil {
+	if err := again(ctx, func() error { return c.agree(ctx, c.store) }); err != nil {
 		return err
 	}
-	if s, ok := c.store.(*raftstore.Store); ok {
-		if err := again(ctx, func() error { return s.Versions.ReachFloor(ctx) }); err != nil {
-			return fmt.Errorf("the cluster version could not be raised to the lowest that this release needs: %w", err)
-		}
-		s.Versions.Watch()
+	if err := again(ctx, func() error { return c.store.Versions.ReachFloor(ctx) }); err != nil {
+		return fmt.Errorf("the cluster version could not be raised to the lowest that this release needs: %w", err)
 	}
+	c.store.Versions.Watch()
 	return nil
 }
 
 // readKeys reads the cluster keys, or makes the first one.
-func (c *Conductor) readKeys() (err error) {
+func (c *core) readKeys() (err error) {
 	file := c.cfg.KeyFile
 	all := append([][]byte{c.cfg.Key}, c.cfg.Keys...)
 	if c.cfg.Key == nil {
@@ -164,7 +162,7 @@ func (c *Conductor) joinLog(ctx context.Context, members *raftstore.Net) error {
 		}
 		return err
 	}
-	c.stage.Store(opening)
+	c.opening.Store(true)
 	store, err := raftstore.Begin(raftstore.Config{
 		Net: members, Dir: c.cfg.DataDir, Claim: c.claim, Name: c.cfg.Name, Incarnation: c.incarnation, Key: c.cfg.Key, Keys: c.cfg.Keys, Logger: c.log,
 		KeepKey: c.keys.Keep, KeysChanged: c.newKeys, KeysInUse: c.signers.Use, DropKey: c.keys.Drop, Bounds: c.cfg.Bounds,
@@ -174,12 +172,9 @@ func (c *Conductor) joinLog(ctx context.Context, members *raftstore.Net) error {
 		return refused(err)
 	}
 	c.began("store", func(context.Context) error { return store.Close() })
-	c.store, c.shelf.Store = store, store
+	c.store = store
 	c.keys.Attach(store)
-	if c.shelf.written, c.copied = store.Held(); !c.copied {
-		c.shelf.written = time.Now()
-	}
-	c.stage.Store(joining)
+	c.lateStore.open(store)
 	if err := store.Join(); err != nil {
 		return refused(err)
 	}
@@ -192,7 +187,7 @@ func (c *Conductor) joinLog(ctx context.Context, members *raftstore.Net) error {
 }
 
 // startNATS starts the embedded NATS server, if one is configured.
-func (c *Conductor) startNATS() error {
+func (c *core) startNATS() error {
 	if c.cfg.NATSURL != "" || c.cfg.NATSListen == "" {
 		return nil
 	}
@@ -253,17 +248,18 @@ func (c *Conductor) act(keeper *doubt.Keeper) (err error) {
 	f := actors.New(actors.Config{
 		Settings: c.cfg.Settings, History: c.cfg.History, Doubts: keeper,
 		Machines: c.sharedBMCs, Store: c.store, Drivers: c.drivers, Self: node.Owner{Name: c.cfg.Name, Incarnation: c.incarnation},
-		Logger: c.log, Encoder: c.encoder(), Lines: c.consoles, Logs: c.ramdiskLogs,
+		Logger: c.log, Encoder: c.eventEncoder(), Lines: c.consoles, Logs: c.ramdiskLogs,
 		Inspector: c.cfg.Inspect, Webhook: webhook.Call, PartsDiffer: c.placement.PartsDiffer, PolicyFor: c.placement.PolicyFor, Glance: c.cfg.servesGlance(),
 		NoInstallers: c.noInstallers, ProblemsSeen: c.healthChecks.Seen, OnEffect: c.cfg.OnEffect, Owner: c.placement.Owner,
 		Wanted: c.placement.Mine, Groups: c.placement.Groups, Members: c.placement.Members, SubnetSettle: c.cfg.subnetSettle, Hints: c.takesHints(),
-		Excused: c.bmcReach.Excused, HasFeature: versions{c}.Has,
+		Excused: c.bmcReach.Excused, HasFeature: versions{&c.core}.Has,
 		Do: func(ctx context.Context, uuid string, meta node.Meta, m node.Msg) (any, error) {
 			<-routed
 			return c.hop.Do(ctx, uuid, meta, m)
 		},
 	})
 	c.fleet = f
+	c.acting.Store(&c.actorParts)
 	c.sharedBMCs.Told, c.sharedBMCs.Every = f.Retell, func() time.Duration { return f.Settings().SyncInterval }
 	c.spawn("consoles", c.consoles.Run)
 	c.spawn("ramdisk logs", c.ramdiskLogs.Run)

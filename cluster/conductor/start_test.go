@@ -22,7 +22,7 @@ func TestAStartBearsElections(t *testing.T) {
 	writes := map[string]func(ctx context.Context, s persistence.Store) error{
 		"the cluster's id": func(ctx context.Context, s persistence.Store) error { _, err := identity(ctx, s); return err },
 		"the settings": func(ctx context.Context, s persistence.Store) error {
-			return (&Conductor{store: s, cfg: cfg}).agree(ctx)
+			return (&core{cfg: cfg}).agree(ctx, s)
 		},
 		"a cursor":          func(ctx context.Context, s persistence.Store) error { return enter(ctx, s, natsCursor, 0) },
 		"a cursor's end":    func(ctx context.Context, s persistence.Store) error { return leave(ctx, s, novaCursor) },

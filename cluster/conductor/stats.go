@@ -32,8 +32,15 @@ type Stats struct {
 
 // Stats counts the nodes and reads the counters.
 func (c *Conductor) Stats() Stats {
+	s := storeStats(c.store)
+	c.addCounters(&s)
+	return s
+}
+
+// storeStats returns the figures that the store has by itself.
+func storeStats(store persistence.Store) Stats {
 	s := Stats{ByPower: map[string]int{}, ByProvision: map[string]int{}}
-	c.store.Nodes(nil, func(n *node.Node) bool {
+	store.Nodes(nil, func(n *node.Node) bool {
 		s.Nodes++
 		p := cmp.Or(string(n.PowerState), "unknown")
 		s.ByPower[p]++
@@ -46,16 +53,16 @@ func (c *Conductor) Stats() Stats {
 		}
 		return true
 	})
-	s.Commits = c.store.Stats().Commits
-	if c.stage.Load() < serving {
-		return s
-	}
+	s.Commits = store.Stats().Commits
+	return s
+}
+
+func (c *Conductor) addCounters(s *Stats) {
 	f := c.fleet.Stats()
 	s.Syncs, s.SyncFailures = f.Matches+f.Samples, f.Failures
 	if c.publisher != nil {
 		s.Published = c.publisher.Stats().Published
 	}
-	return s
 }
 
 // figures is one consistent snapshot of all counters, for the metrics.
@@ -75,17 +82,26 @@ type figures struct {
 }
 
 // figures takes the snapshot. Parts that have not started count as zero.
-func (c *Conductor) figures() figures {
-	f := figures{store: c.store.Stats(), base: c.Stats(), cluster: c.clusterFigures()}
+func (c *core) figures(log *raftstore.Store) figures {
+	f := figures{store: log.Stats(), base: storeStats(log)}
+	f.cluster = clusterFigures{
+		log: log.LogFigures(), unproven: log.Unproven(), members: len(c.parts().Gossip().Members), silence: time.Since(c.lateStore.LeaderContact()),
+	}
 	if cache := c.cfg.Direct.Cache; cache != nil {
 		f.images = c.imageStats.get(cache.Stats) // the cache uses the disk under its lock
 	}
-	if c.stage.Load() == serving {
-		f.fleet, f.failures, f.nova, f.bus = c.fleet.Stats(), c.fleet.SubnetFailures(), c.novaStats(), c.busStats()
-		f.novaBacklog = c.novaBacklog()
-		f.twice = c.sharedBMCs.Count()
+	if s := c.serving.Load(); s != nil {
+		s.addFigures(&f)
 	}
 	return f
+}
+
+// addFigures adds those of the parts that start last.
+func (c *Conductor) addFigures(f *figures) {
+	c.addCounters(&f.base)
+	f.fleet, f.failures, f.twice = c.fleet.Stats(), c.fleet.SubnetFailures(), c.sharedBMCs.Count()
+	f.nova, f.novaBacklog, f.bus = c.novaStats(), c.novaBacklog(), c.busStats()
+	f.cluster.owned, f.cluster.follower, f.cluster.calls = c.fleet.Len(), c.follower.Stats(), c.hop.Calls()
 }
 
 // clusterFigures are what a conductor among several counts.
@@ -97,17 +113,4 @@ type clusterFigures struct {
 	owned    int
 	silence  time.Duration // of the log's leader
 	unproven time.Duration // see raftstore.Store.Unproven
-}
-
-func (c *Conductor) clusterFigures() clusterFigures {
-	f := clusterFigures{members: len(c.parts().Gossip().Members), silence: time.Since(c.shelf.LeaderContact())}
-	if s, ok := c.store.(*raftstore.Store); ok {
-		f.log, f.unproven = s.LogFigures(), s.Unproven()
-	}
-	if c.stage.Load() == serving {
-		f.owned = c.fleet.Len()
-		f.follower = c.follower.Stats()
-		f.calls = c.hop.Calls()
-	}
-	return f
 }

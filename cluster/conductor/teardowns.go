@@ -11,7 +11,7 @@ import (
 )
 
 // teardownLimit is the limit on teardowns as the API and the metrics see it.
-type teardownLimit struct{ c *Conductor }
+type teardownLimit struct{ c *core }
 
 // Status implements httpapi.TeardownLimit.
 func (t teardownLimit) Status() httpapi.TeardownStatus {

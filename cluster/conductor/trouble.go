@@ -13,20 +13,10 @@ import (
 	"ferrite/internal/config"
 	"ferrite/internal/sched/ctxtime"
 	"ferrite/persistence"
-	"ferrite/persistence/raftstore"
 )
 
-// openLog returns the store once it is open; nil before.
-func (c *Conductor) openLog() *raftstore.Store {
-	if c.stage.Load() < joining {
-		return nil
-	}
-	log, _ := c.store.(*raftstore.Store)
-	return log
-}
-
 // trouble returns what is wrong with this conductor's disk or data, at any stage. It never waits for the disk.
-func (c *Conductor) trouble() persistence.Trouble {
+func (c *core) trouble() persistence.Trouble {
 	if log := c.openLog(); log != nil {
 		return log.Trouble()
 	}
@@ -37,7 +27,7 @@ func (c *Conductor) trouble() persistence.Trouble {
 }
 
 // troubleMetrics sends the figures of the disk's trouble and upkeep, at any stage.
-func (c *Conductor) troubleMetrics(s scrape) {
+func (c *core) troubleMetrics(s scrape) {
 	now := c.trouble().Kind
 	for _, kind := range persistence.TroubleKinds {
 		s.add("conductor_disk_trouble", "1 while this conductor's disk hangs (hung), its data awaits a repair (damaged), or a digest differs and no majority decides (disputed).",
@@ -67,10 +57,6 @@ var errEndsHung = errors.New("the disk hangs, so the data folder is left as afte
 
 // unlessHung returns the result of a call, or gives up on it when the disk has hung for a grace period.
 func (c *Conductor) unlessHung(grace time.Duration, call func() error) error {
-	log := c.openLog()
-	if log == nil {
-		return call()
-	}
 	returned := make(chan error, 1)
 	running, stop := context.WithCancel(context.Background())
 	defer stop()
@@ -78,8 +64,8 @@ func (c *Conductor) unlessHung(grace time.Duration, call func() error) error {
 		returned <- call()
 		stop()
 	}()
-	for log.AwaitHang(running) && ctxtime.Sleep(running, grace) {
-		if log.Trouble().Kind == persistence.DiskHung {
+	for c.store.AwaitHang(running) && ctxtime.Sleep(running, grace) {
+		if c.store.Trouble().Kind == persistence.DiskHung {
 			return errEndsHung
 		}
 	}
@@ -95,7 +81,7 @@ func (c *Conductor) writesOrWaitsForDisk(ctx context.Context) error {
 		return nil
 	case t.Kind != persistence.DiskHung:
 		return err
-	case c.openLog().DiskAnswers():
+	case c.store.DiskAnswers():
 		return errors.New(t.Text + ", although the disk takes other writes")
 	}
 	return nil

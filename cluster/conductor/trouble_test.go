@@ -20,8 +20,8 @@ import (
 )
 
 func TestARepairAtTheStartIsReportedWithoutItsFiles(t *testing.T) {
-	c := &Conductor{placement: routing.Alone("c1", "", 1, Skills().Drivers)}
-	c.stage.Store(opening)
+	c := &core{placement: routing.Alone("c1", "", 1, Skills().Drivers)}
+	c.opening.Store(true)
 	c.repairing.Store(&persistence.Trouble{Kind: persistence.DataDamaged, Text: "/var/lib/ferrite/wal/1.wal has a bad block"})
 	require.EqualError(t, c.Ready(), "waits for the repair of its damaged data")
 

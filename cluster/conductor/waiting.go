@@ -7,6 +7,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"sync/atomic"
 	"time"
 
 	"ferrite/cluster"
@@ -24,64 +25,64 @@ import (
 // Meanwhile it serves what it can, so that an operator can see what is missing: health, metrics, the member list, and stale reads from
 // its replica (R4). It changes nothing and owns no node.
 
-// Startup stages. A field that is set between two stages is written before the later stage is stored, and read only after that.
-const (
-	gathering int32 = iota // looking for the other members; there is no log yet
-	opening                // the data folder is being read
-	joining                // the log is open here, and has no leader yet
-	serving                // all parts run
-)
-
-// shelf is the store as the API reads it: it is there before the store is.
-type shelf struct {
-	persistence.Store           // from joining on
-	written           time.Time // when the copy was written last before this process, or made
+// lateStore is the store for the parts that are made before it opens. They must not call it until then.
+type lateStore struct {
+	*raftstore.Store
+	copied  bool        // there was a copy of the log before this process
+	written time.Time   // when that copy was written last, or this one was made
+	isOpen  atomic.Bool // the other fields may be read
 }
 
-var _ persistence.PortSearcher = (*shelf)(nil)
-
-// FindPorts implements persistence.PortSearcher.
-func (s *shelf) FindPorts(q persistence.PortSearch, fn func(*inventory.Port) bool) {
-	persistence.FindPorts(s.Store, q, fn)
+func (s *lateStore) open(store *raftstore.Store) {
+	s.Store = store
+	s.written, s.copied = store.Held()
+	if !s.copied {
+		s.written = time.Now()
+	}
+	s.isOpen.Store(true)
 }
-
-// PortAddresses implements persistence.PortSearcher.
-func (s *shelf) PortAddresses(node string) []string { return persistence.PortAddresses(s.Store, node) }
 
 // LeaderContact returns the time of the last contact with the leader or, before the first, of the replica's last write.
-func (s *shelf) LeaderContact() time.Time {
+func (s *lateStore) LeaderContact() time.Time {
 	if heard := s.Store.LeaderContact(); !heard.IsZero() {
 		return heard
 	}
 	return s.written
 }
 
+// openLog returns the store once it is open; nil before.
+func (c *core) openLog() *raftstore.Store {
+	if !c.lateStore.isOpen.Load() {
+		return nil
+	}
+	return c.lateStore.Store
+}
+
 // parts returns the parts that have started so far.
-func (c *Conductor) parts() admin.Conductor {
+func (c *core) parts() admin.Conductor {
 	p := admin.Conductor{
 		Name: c.cfg.Name, Version: c.cfg.Version, API: c.apiURL, Stopping: c.stopping.Load(), Policy: &c.cfg.Policy, Log: c.log,
 		Placement: c.placement, Membership: c.membership, WaitsFor: c.missing, Trouble: c.trouble(),
 	}
-	stage := c.stage.Load()
-	if stage >= joining {
-		p.Store, p.ID = c.store, knownIdentity(c.store)
+	if s := c.serving.Load(); s != nil {
+		p.Fleet, p.Router = s.fleet, s.router
 	}
-	if stage == serving {
-		p.Fleet, p.Router = c.fleet, c.router
+	if log := c.openLog(); log != nil {
+		p.Store, p.ID = log, knownIdentity(log)
 	}
 	return p
 }
 
 // waits returns why a request cannot be served yet; nil = it can. Reads are served once a previously filled replica is open.
-func (c *Conductor) waits(reads bool) error {
+func (c *core) waits(reads bool) error {
 	if b := c.pathToUnseenLeader(); b != nil && !reads { // its View would take nodes from their owners
 		return &node.Error{Op: "gossip", Kind: node.Unavailable, Text: "Conductor " + b.String() + ". Ask another one."}
 	}
 
-	switch at := c.stage.Load(); {
-	case at == serving && !reads && c.trouble().Kind == persistence.DiskHung:
+	switch serves := c.serving.Load() != nil; {
+	case serves && !reads && c.trouble().Kind == persistence.DiskHung:
 		return &node.Error{Op: "disk", Kind: node.Unavailable, Text: "Conductor " + c.cfg.Name + " cannot serve this request now: its disk hangs. Try again, or ask another one."}
-	case at == serving, at == joining && reads && c.copied:
+	case serves, reads && c.openLog() != nil && c.lateStore.copied:
 		return nil
 	}
 	return &node.Error{Op: "start", Kind: node.Unavailable, Text: "Conductor " + c.cfg.Name + " waits for " + c.missing() + "."}
@@ -91,7 +92,7 @@ func (c *Conductor) waits(reads bool) error {
 const rejoinWait = 1800 * time.Millisecond
 
 // startWait is httpapi's StartWait. A lone conductor and a founder have nobody to send their callers to.
-func (c *Conductor) startWait() time.Duration {
+func (c *core) startWait() time.Duration {
 	if fresh, err := datadir.Fresh(c.cfg.DataDir); c.cfg.Cluster == nil || fresh || err != nil {
 		return 0
 	}
@@ -102,26 +103,26 @@ func (c *Conductor) startWait() time.Duration {
 const ownFolder = "its data folder to be read"
 
 // missing describes what startup waits for. The text follows the words "waits for".
-func (c *Conductor) missing() string {
-	stage := c.stage.Load()
-	if c.trouble().Kind == persistence.DataDamaged && (stage == opening || c.membership == nil) {
+func (c *core) missing() string {
+	log := c.openLog()
+	opening := log == nil && c.opening.Load()
+	switch damaged := c.trouble().Kind == persistence.DataDamaged; {
+	case damaged && (opening || c.membership == nil):
 		return "the repair of its damaged data"
-	}
-	if stage == opening {
+	case opening:
 		return ownFolder
-	}
-	if stage >= joining {
-		if log, ok := c.store.(*raftstore.Store); ok && c.membership != nil {
-			return log.Members.WaitsFor()
-		}
+	case log == nil:
+		return c.candidate.WaitsFor()
+	case c.membership != nil:
+		return log.Members.WaitsFor()
+	default:
 		return "the log to have a leader"
 	}
-	return c.candidate.WaitsFor()
 }
 
 // living are the members that the gossip knows now.
-func (c *Conductor) living() *cluster.View {
-	if c.membership != nil && c.stage.Load() < serving {
+func (c *core) living() *cluster.View {
+	if c.membership != nil && c.serving.Load() == nil {
 		return c.membership.View()
 	}
 	return c.placement.Newest()
@@ -131,30 +132,35 @@ func (c *Conductor) living() *cluster.View {
 const longWait = 5 * time.Second
 
 // tellWaiting tells the operator who runs this conductor what it waits for, until it serves.
-func (c *Conductor) tellWaiting(ctx context.Context) error {
+func (c *core) tellWaiting(ctx context.Context) error {
 	if c.cfg.Waiting == nil {
 		return nil
 	}
-	for ctxtime.Sleep(ctx, longWait) && c.stage.Load() < serving {
+	for ctxtime.Sleep(ctx, longWait) && c.serving.Load() == nil {
 		c.cfg.Waiting(c, c.missing())
 	}
 	return nil
 }
 
 // entry is the gate for the API's changes: none passes before startup is complete.
-type entry struct{ c *Conductor }
+type entry struct{ c *core }
 
 // Do implements httpapi.Commands.
 func (e entry) Do(ctx context.Context, uuid string, meta node.Meta, m node.Msg) (any, error) {
 	if err := e.c.waits(false); err != nil {
 		return nil, err
 	}
-	return e.c.teardowns.Guard(e.c.hop).Do(ctx, uuid, meta, m)
+	return e.c.teardowns.Guard(e.c.serving.Load().hop).Do(ctx, uuid, meta, m)
+}
+
+// Change implements httpapi.Resources.
+func (e entry) Change(ctx context.Context, meta node.Meta, m inventory.Change) (any, error) {
+	return e.c.serving.Load().resources.Change(ctx, meta, m)
 }
 
 // notReady is why no request should come here, nil = one may.
-func (c *Conductor) notReady() error {
-	if c.stage.Load() < serving {
+func (c *core) notReady() error {
+	if c.serving.Load() == nil {
 		return errors.New("waits for " + c.missing())
 	}
 	if t := c.trouble(); t.Disables() {
@@ -163,9 +169,8 @@ func (c *Conductor) notReady() error {
 	if b := c.pathToUnseenLeader(); b != nil {
 		return errors.New(b.String())
 	}
-	log, replicated := c.store.(*raftstore.Store)
-	replicated = replicated && c.membership != nil
-	quiet := time.Since(c.store.LeaderContact())
+	log, replicated := c.openLog(), c.membership != nil
+	quiet := time.Since(log.LeaderContact())
 	if quiet <= routing.FreezeAfter { // S7
 		if replicated && log.Unproven() > 0 {
 			return fmt.Errorf("the leader of the log is heard, but no commit has been confirmed here for %s", log.Unproven().Round(time.Second))

@@ -42,7 +42,7 @@ func TestEveryRequestIsAnsweredWhileAConductorStarts(t *testing.T) { // R4
 		t.Fatal(err)
 	}
 	type waiter struct {
-		c       *Conductor
+		c       *core
 		missing string
 	}
 	waits := make(chan waiter, 1)
@@ -50,7 +50,7 @@ func TestEveryRequestIsAnsweredWhileAConductorStarts(t *testing.T) { // R4
 	first.APIListener = ln
 	first.Waiting = func(c Liveness, missing string) {
 		select {
-		case waits <- waiter{c.(*Conductor), missing}:
+		case waits <- waiter{c.(*core), missing}:
 		default:
 		}
 	}
