@@ -109,7 +109,7 @@ func TestBackupAndRestore(t *testing.T) { // L3, L5
 	mu.Unlock()
 	home := t.TempDir()
 	file, dir, key := filepath.Join(home, "ferrite.backup"), filepath.Join(home, "restored"), filepath.Join(s.dir, "cluster.key")
-	must(t, "restoring it needs the cluster key with fingerprint", "backup", file, "--api-url", s.api)
+	must(t, "restoring it needs the cluster key with fingerprint", "backup", file, "--api", s.api)
 	after := count()
 	stop.Store(true)
 	writers.Wait()
@@ -246,7 +246,7 @@ func TestSecretsStaySealed(t *testing.T) { // L3
 			}
 		}
 	}
-	must(t, "restoring it needs", "backup", file, "--api-url", s.api)
+	must(t, "restoring it needs", "backup", file, "--api", s.api)
 	look("at first")
 
 	key := filepath.Join(s.dir, "cluster.key")
@@ -254,7 +254,7 @@ func TestSecretsStaySealed(t *testing.T) { // L3
 	if err != nil {
 		t.Fatal(err)
 	}
-	must(t, "nothing is encrypted with", "secrets", "rotate", "--api-url", s.api)
+	must(t, "nothing is encrypted with", "secrets", "rotate", "--api", s.api)
 	now, err := os.ReadFile(key)
 	if err != nil || bytes.Equal(now, old) {
 		t.Fatalf("the key file was not replaced: %v", err)
@@ -268,7 +268,7 @@ func TestSecretsStaySealed(t *testing.T) { // L3
 	if err := os.WriteFile(mine, []byte(made), 0o600); err != nil {
 		t.Fatal(err)
 	}
-	must(t, "kept in "+key, "secrets", "rotate", "--new-key-file", mine, "--api-url", s.api)
+	must(t, "kept in "+key, "secrets", "rotate", "--new-key-file", mine, "--api", s.api)
 	look("after the rotations")
 	s.power("good", "power off")
 	s.await("good", power("power off"))

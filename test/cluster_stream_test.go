@@ -55,7 +55,7 @@ func newStream(t *testing.T, host string) *stream {
 func (b *stream) compare(e *ensemble) {
 	t := b.t
 	t.Helper()
-	out, err := exec.Command(binary, "notifications", "replay", "--from", "oldest", "-o", "json", "--api-url", e.all[0].api).Output()
+	out, err := exec.Command(binary, "notifications", "replay", "--from", "oldest", "-o", "json", "--api", e.all[0].api).Output()
 	if err != nil {
 		t.Fatalf("replay: %v", err)
 	}

@@ -601,7 +601,7 @@ func TestReplay(t *testing.T) {
 	c.flush()
 	want := c.all()
 	replay := func(args ...string) (string, int) {
-		p := run(t, append([]string{"notifications", "replay", "--api-url", s.api}, args...)...)
+		p := run(t, append([]string{"notifications", "replay", "--api", s.api}, args...)...)
 		code := p.exit()
 		return p.out.String(), code
 	}

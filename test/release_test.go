@@ -31,7 +31,7 @@ func TestRelease(t *testing.T) { // S13
 		err := c.Run()
 		return b.String(), err
 	}
-	if out, err := ferrite("release", "n1", "--force"); err == nil || !strings.Contains(out, "nothing to release") {
+	if out, err := ferrite("release", "n1", "--allow", "unknown-state"); err == nil || !strings.Contains(out, "nothing to release") {
 		t.Errorf("release of an idle node: %v %s", err, out)
 	}
 	f.put(0, map[string]any{"latency": "30s"}) // slower than any timeout, alive all the same

@@ -165,7 +165,7 @@ func TestSupportBundle(t *testing.T) { // L3
 		t.Errorf("the bundle: %v %v", info, err)
 	}
 	if p := runAs(t, binary, env, args...); p.exit() != 1 || !strings.Contains(p.out.String(), "already exists") {
-		t.Errorf("a bundle was replaced without --force:\n%s", p.out)
+		t.Errorf("a bundle was replaced without --allow overwrite:\n%s", p.out)
 	}
 
 	files := unpack(t, bundle)

@@ -36,7 +36,7 @@ func TestEveryCommandAsksTheSameAPI(t *testing.T) {
 	t.Setenv("FERRITE_API_CA", ca)
 	for _, line := range []string{
 		"node list", "cluster members", "backup " + filepath.Join(dir, "x.backup"), "secrets status", "secrets rotate",
-		"notifications replay --from oldest", "secrets status --api " + s.URL + "/v1", "secrets status --api-url " + s.URL,
+		"notifications replay --from oldest", "secrets status --api " + s.URL + "/v1",
 	} {
 		asked.Store(nil)
 		root := newRoot()

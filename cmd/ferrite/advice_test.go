@@ -29,6 +29,7 @@ var (
 	// that such a message names without a command must exist on all of them.
 	shownBy = map[string][]string{
 		"node/inventory/hardware/":                  firmwareCommands,
+		"node/inventory/advice/":                    {"node maintenance"},
 		"node/inventory/baseline/":                  {"baseline apply", "job retry"},
 		"node/inventory/job":                        {"job retry"},
 		"node/inventory/selector/":                  {"node list", "node power", "baseline create"},
@@ -136,8 +137,8 @@ func wrongFlags(root *cobra.Command, path, text string) (wrong []string) {
 func TestAdviceNamesOnlyFlagsThatTheCommandHas(t *testing.T) {
 	slow.Costly(t)
 	root := newRoot()
-	require.Equal(t, []string{"ferrite job retry --url"}, wrongFlags(root, "node/inventory/hardware/x.go", "add --confirm-active or --url")[1:])
-	require.Len(t, wrongFlags(root, "x.go", `run "ferrite node list --force", or add --nonesuch or --force`), 2)
+	require.Equal(t, []string{"ferrite job retry --url"}, wrongFlags(root, "node/inventory/hardware/x.go", "add --allow or --url")[1:])
+	require.Len(t, wrongFlags(root, "x.go", `run "ferrite node list --force", or add --nonesuch or --allow`), 2)
 	flags := 0
 	messages(t, func(path, text string) {
 		flags += len(flagsIn(text))

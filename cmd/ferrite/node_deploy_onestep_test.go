@@ -71,8 +71,8 @@ func inspectedRack(t *testing.T, changes ...func(*conductor.Config)) *client.Cli
 	succeeds(t, "node enroll --file rack.csv --wait")
 	succeeds(t, "node provision inspect n[1-3] --wait")
 	succeeds(t, "node provision provide n[1-3] --wait")
-	succeeds(t, "image add a "+files+"/a.raw --ssh-user debian")
-	succeeds(t, "image add b "+files+"/b.raw")
+	succeeds(t, "image create a "+files+"/a.raw --ssh-user debian")
+	succeeds(t, "image create b "+files+"/b.raw")
 	return client.New(c.APIURL())
 }
 
@@ -93,7 +93,7 @@ func refusesWhatCannotBootOrFit(t *testing.T, api *client.Client) {
 			succeeds(t, `node set n1 properties.root_device={"serial":"SIM000000"}`) // a disk with that serial number has not grown
 			succeeds(t, `node set n3 properties.root_device={"serial":"SIM000002"}`)
 		}
-		succeeds(t, "image add "+name+" "+files+"/"+name)
+		succeeds(t, "image create "+name+" "+files+"/"+name)
 		for _, image := range []string{name, files + "/" + name} {
 			for _, options := range []string{"", " --dry-run", " --root-disk sda", " --config-drive user-data --dry-run", " n3 --yes"} {
 				assert.Regexp(t, "(?s)^1\n.*"+want, transcript("node deploy n1 --image "+image+options), image+options)
@@ -185,10 +185,10 @@ func TestDeploymentBySelector(t *testing.T) {
 
 func TestImageCommands(t *testing.T) {
 	conductorWithNodes(t, 1)
-	succeeds(t, "image add os file:///a.raw")
-	succeeds(t, "image add os file:///a.raw")
-	assert.Regexp(t, "^1\n.*--replace", transcript("image add os file:///b.raw"))
-	succeeds(t, "image add os file:///b.raw --replace")
+	succeeds(t, "image create os file:///a.raw")
+	succeeds(t, "image create os file:///a.raw")
+	assert.Regexp(t, "^1\n.*--replace", transcript("image create os file:///b.raw"))
+	succeeds(t, "image create os file:///b.raw --replace")
 	assert.Regexp(t, `\nos .* off +file:///b.raw\n$`, succeeds(t, "image list"))
 	assert.Contains(t, transcript("node deploy n1 --image os"), `"fake", which writes nothing`)
 	assert.Regexp(t, "^2\n.*is empty", transcript("node deploy n1 --image os --root-disk="))
@@ -197,10 +197,10 @@ func TestImageCommands(t *testing.T) {
 	assert.Regexp(t, `^2\n.*no image is named "os"`, transcript("node deploy n1 --image os"))
 
 	const inGlance = "00000000-0000-4000-8000-0000000000aa"
-	for _, command := range []string{"node deploy n1 --image ", "node deploy n1 --image glance://", "image add os "} {
+	for _, command := range []string{"node deploy n1 --image ", "node deploy n1 --image glance://", "image create os "} {
 		assert.Regexp(t, `^2\n.*Glance.*instance_info.image_source.*node provision deploy`, transcript(command+inGlance))
 	}
-	succeeds(t, "image add "+inGlance+" file:///a.raw")
+	succeeds(t, "image create "+inGlance+" file:///a.raw")
 	assert.Contains(t, transcript("node deploy n1 --image "+inGlance), "which writes nothing", "a name may look like a UUID")
 }
 

@@ -8,13 +8,10 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/spf13/cobra"
-	"github.com/spf13/pflag"
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
 	"ferrite/client"
-	"ferrite/cmd/ferrite/internal/cli/cmdutil"
 )
 
 func TestHelpIsGroupedByTask(t *testing.T) {
@@ -22,12 +19,6 @@ func TestHelpIsGroupedByTask(t *testing.T) {
 	nodes := succeeds(t, "node --help")
 	assert.Regexp(t, `(?s)Every day:\n  list .*Install and erase:.*\n  rebuild .*\n  undeploy `, nodes)
 	assert.NotContains(t, nodes, "Additional Commands", "a command has no heading")
-	for _, group := range []string{"image", "baseline"} {
-		help := succeeds(t, group+" --help")
-		assert.Contains(t, help, "\n  create ")
-		assert.NotContains(t, help, " add ")
-		assert.Contains(t, succeeds(t, group+" add --help"), "--replace")
-	}
 }
 
 func TestSuggestions(t *testing.T) {
@@ -59,30 +50,7 @@ func TestSuggestions(t *testing.T) {
 	}
 }
 
-func TestAllowTakesThePlaceOfTheOldFlags(t *testing.T) {
-	oldFlags := map[string]string{
-		"allow-mixed-models": "mixed-models", "confirm-active": "active", "risk-protected-disks": "protected-disks", "other-reader": "other-reader", "force": "overwrite",
-	}
-	checked := 0
-	for commands := []*cobra.Command{newRoot()}; len(commands) > 0; commands = append(commands[1:], commands[0].Commands()...) {
-		c := commands[0]
-		c.Flags().VisitAll(func(f *pflag.Flag) {
-			word := oldFlags[f.Name]
-			if word == "" {
-				return
-			}
-			assert.True(t, f.Hidden, "%s --%s", c.CommandPath(), f.Name)
-			assert.NotContains(t, c.Long+c.Example+c.UsageString(), "--"+f.Name, c.CommandPath())
-			if c.Name() == "release" {
-				return
-			}
-			checked++
-			require.NoError(t, c.Flags().Set("allow", word), c.CommandPath())
-			assert.Equal(t, "true", f.Value.String(), "%s --allow %s", c.CommandPath(), word)
-			assert.ErrorContains(t, c.Flags().Set("allow", word+",all"), cmdutil.AllowWords(c.Flag("allow"))[0])
-		})
-	}
-	assert.GreaterOrEqual(t, checked, 13)
+func TestAllowTakesOnlyTheWordsOfItsCommand(t *testing.T) {
 	assert.Regexp(t, "(?s)^2\n.*wanted active or mixed-models", transcript("node firmware update n1 --allow overwrite"))
 	assert.Regexp(t, "(?s)^2\n.*--guard --allow power-cut", transcript("node release n1 --guard --allow unknown-state"))
 	assert.Regexp(t, "(?s)^2\n.*--guard --allow power-cut", transcript("node release n1 --allow power-cut"))

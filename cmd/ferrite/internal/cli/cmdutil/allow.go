@@ -17,7 +17,6 @@ import (
 // Risk is something that a command refuses unless its user accepts it with --allow.
 type Risk struct {
 	Word  string
-	Flag  string // the hidden flag of earlier releases that accepts it too; "" = there is none
 	Usage string
 }
 
@@ -29,10 +28,6 @@ func Allow(f *pflag.FlagSet, accepted *bool, risk Risk) {
 	flag := f.Lookup("allow")
 	flag.Value.(allowed)[risk.Word] = accepted
 	flag.Usage += "\n  " + risk.Word + ": " + risk.Usage
-	if risk.Flag != "" {
-		f.BoolVar(accepted, risk.Flag, false, "the same as --allow "+risk.Word)
-		f.Lookup(risk.Flag).Hidden = true
-	}
 }
 
 // AllowWords returns the words that a flag takes; nil = Allow has not made it.

@@ -39,14 +39,8 @@ func Addresses(list string) []string {
 	return strings.Split(nextAddress.ReplaceAllString(strings.Trim(list, ", \t\r\n"), "\x00$1"), "\x00")
 }
 
-// BindAPI adds the flags that say where the API is. --api has an older name, --api-url.
+// BindAPI adds the flags that say where the API is.
 func BindAPI(c *cobra.Command, a *API) {
-	c.Flags().SetNormalizeFunc(func(_ *pflag.FlagSet, name string) pflag.NormalizedName {
-		if name == "api-url" {
-			name = "api"
-		}
-		return pflag.NormalizedName(name)
-	})
 	a.Bind(c.Flags())
 	c.Long += EnvironmentHelp
 }

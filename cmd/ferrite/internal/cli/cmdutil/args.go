@@ -88,13 +88,6 @@ func Section(group *cobra.Command, heading string, commands ...*cobra.Command) {
 	group.AddCommand(commands...)
 }
 
-// HiddenAs turns a command into the hidden one with the name that an earlier release gave it. The help would list a cobra alias.
-func HiddenAs(name string, c *cobra.Command) *cobra.Command {
-	c.Use = name + strings.TrimPrefix(c.Use, c.Name())
-	c.Hidden = true
-	return c
-}
-
 // NoArgs refuses arguments; for a group it suggests a subcommand.
 func NoArgs(c *cobra.Command, args []string) error {
 	if len(args) == 0 {

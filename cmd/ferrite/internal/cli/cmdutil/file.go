@@ -18,7 +18,7 @@ import (
 
 // AllowOverwrite adds the word with which a command replaces a file.
 func AllowOverwrite(f *pflag.FlagSet, accepted *bool, file string) {
-	Allow(f, accepted, Risk{Word: "overwrite", Flag: "force", Usage: "replace " + file + " if it exists"})
+	Allow(f, accepted, Risk{Word: "overwrite", Usage: "replace " + file + " if it exists"})
 }
 
 // RefuseExisting returns an error if a file exists and the user has not passed --allow overwrite.

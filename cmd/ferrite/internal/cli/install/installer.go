@@ -36,7 +36,7 @@ func (o *installerOptions) bind(f *pflag.FlagSet) {
 	f.BoolVar(&i.Reinstall, "reinstall", false, "with --image, rebuild nodes that have an instance; with an installer, run it also where the last one has failed")
 	cmdutil.Allow(f, &i.Reinstall, cmdutil.Risk{Word: "reinstall", Usage: "overwrite a system that a node has or may have, as --reinstall does"})
 	cmdutil.Allow(f, &i.RiskProtectedDisks, cmdutil.Risk{
-		Word: "protected-disks", Flag: "risk-protected-disks", Usage: "run the installer although it ignores the node's skip_block_devices",
+		Word: "protected-disks", Usage: "run the installer although it ignores the node's skip_block_devices",
 	})
 }
 

@@ -64,7 +64,7 @@ func (o *Options) bindSystem(f *pflag.FlagSet) {
 	f.StringArrayVar(&o.keyFiles, "ssh-key", nil, "`file` with public SSH keys; may be repeated")
 	f.StringVar(&o.userFile, "user-data", "", "`file` for cloud-init, Ignition or Talos")
 	cmdutil.Allow(f, &q.OtherReader, cmdutil.Risk{
-		Word: "other-reader", Flag: "other-reader", Usage: "another program reads --user-data or --config-drive, so do not refuse its content",
+		Word: "other-reader", Usage: "another program reads --user-data or --config-drive, so do not refuse its content",
 	})
 	f.StringVar(&q.Hostname, "hostname", "", "host name, like {name}.example.org (default: the node's name)")
 	f.StringVar(&q.IP, "ip", "", "static address of one instance, like 192.0.2.7/24 (default: the node's own)")

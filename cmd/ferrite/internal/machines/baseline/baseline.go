@@ -33,7 +33,7 @@ func New(env *cmdutil.Env) *cobra.Command {
 	c := cmdutil.Group("baseline", "Keep firmware and BIOS settings as you want them",
 		`A baseline names the firmware versions and BIOS settings that the nodes of a selector should have. Only "apply" changes a machine.`+cmdutil.EnvironmentHelp,
 		"  ferrite baseline capture c100 r01n16 > c100.yaml\n  ferrite baseline create c100.yaml\n  ferrite baseline diff\n  ferrite baseline apply c100",
-		newCapture(a), newCreate(a), cmdutil.HiddenAs("add", newCreate(a)), newList(a), newShow(a), newDiff(a), newApply(a), newDelete(a))
+		newCapture(a), newCreate(a), newList(a), newShow(a), newDiff(a), newApply(a), newDelete(a))
 	a.Bind(c.PersistentFlags())
 	return c
 }

@@ -24,7 +24,7 @@ func New(env *cmdutil.Env) *cobra.Command {
 		"Name the disk images to deploy. All users can see and deploy them; only system admins can change them."+cmdutil.EnvironmentHelp,
 		"  ferrite image create debian-13 http://images.example/debian-13.qcow2 --ssh-user debian\n"+
 			"  ferrite node deploy r07n09 --image debian-13 --ssh-key ~/.ssh/id_ed25519.pub --wait",
-		newCreate(a), cmdutil.HiddenAs("add", newCreate(a)), newList(a), newDelete(a))
+		newCreate(a), newList(a), newDelete(a))
 	a.Bind(c.PersistentFlags())
 	return c
 }

@@ -21,7 +21,7 @@ import (
 )
 
 func newRelease(a *cmdutil.API) *cobra.Command {
-	var force, guard, unknownState, powerCut bool
+	var guard, unknownState, powerCut bool
 	var output string
 	c := &cobra.Command{
 		Use: "release NODE", Short: "End the operation that holds a stuck node, by force", Args: oneNode,
@@ -45,7 +45,7 @@ Without --allow the command only shows what it would end. What MAAS calls a rele
 			if wrongWord {
 				return cmdutil.Usagef("wanted --allow unknown-state to end an operation, or --guard --allow power-cut to lift the guard")
 			}
-			force = force || unknownState || powerCut
+			force := unknownState || powerCut
 			release := api.Release
 			if guard {
 				release = api.ReleaseGuard
@@ -82,8 +82,6 @@ Without --allow the command only shows what it would end. What MAAS calls a rele
 	}
 	cmdutil.Allow(c.Flags(), &unknownState, cmdutil.Risk{Word: "unknown-state", Usage: "end the operation, although nobody knows what the machine does then"})
 	cmdutil.Allow(c.Flags(), &powerCut, cmdutil.Risk{Word: "power-cut", Usage: "with --guard: let the power be cut again, which can destroy a board whose firmware is being written"})
-	c.Flags().BoolVar(&force, "force", false, "the same as --allow unknown-state, or with --guard as --allow power-cut")
-	c.Flags().Lookup("force").Hidden = true
 	c.Flags().BoolVar(&guard, "guard", false, "lift the firmware guard instead")
 	cmdutil.OutputFlag(c, &output, "table", "json", "yaml")
 	return c
