@@ -273,7 +273,7 @@ release: deb rpm ## both packages, an archive that is also the container's build
 	rm -f dist/ferrite*.tar.gz
 	tar --create --use-compress-program 'gzip -n' --file dist/ferrite_$(VERSION_OF_BIN)_linux_$(ARCH).tar.gz --transform 's,^,ferrite/,' \
 		--exclude 'packaging/kubernetes/*/site' --format gnu --sort name --mtime @$(SOURCE_DATE_EPOCH) --owner 0 --group 0 --numeric-owner --mode u=rwX,go=rX,a-s \
-		$(BIN) bin/completion bin/man docs packaging README.md CHANGELOG.md CHANGELOG-OLD.md LICENSE NOTICE $$(find httpapi/web/third_party -name 'LICENSE*' | LC_ALL=C sort)
+		$(BIN) bin/completion bin/man docs packaging README.md CHANGELOG.md LICENSE NOTICE $$(find httpapi/web/third_party -name 'LICENSE*' | LC_ALL=C sort)
 	cd dist && LC_ALL=C sha256sum *.deb *.rpm *.tar.gz > SHA256SUMS
 
 install: static ## binary, manual pages, bash completion and docs below PREFIX, without a service

@@ -73,7 +73,7 @@ func TestDocumentedCommandsExist(t *testing.T) {
 	pages, err := filepath.Glob("../../docs/*/*.md")
 	require.NoError(t, err)
 	pages = slices.DeleteFunc(pages, func(page string) bool { return page == commandsPage }) // its examples are checked below
-	for _, page := range append(pages, "../../README.md", "../../CHANGELOG.md", "../../CHANGELOG-OLD.md", "../../CONTRIBUTING.md") {
+	for _, page := range append(pages, "../../README.md", "../../CHANGELOG.md", "../../CONTRIBUTING.md") {
 		text, err := os.ReadFile(page)
 		require.NoError(t, err)
 		for _, code := range codeInMarkdown.FindAllString(strings.ReplaceAll(string(text), "\\\n", " "), -1) {

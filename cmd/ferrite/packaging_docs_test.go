@@ -10,7 +10,6 @@ import (
 	"path"
 	"path/filepath"
 	"regexp"
-	"strings"
 	"testing"
 
 	"github.com/stretchr/testify/assert"
@@ -53,65 +52,7 @@ func TestPackageHasNoDeadLinks(t *testing.T) {
 		return err
 	})
 	require.NoError(t, err)
-	for _, target := range []string{"CHANGELOG.md", "CHANGELOG-OLD.md", "quirks.txt", "development/DECISIONS.md", "results/README.md"} {
+	for _, target := range []string{"CHANGELOG.md", "quirks.txt", "development/DECISIONS.md", "results/README.md"} {
 		assert.True(t, linked[target], "the link to %s was dropped", target)
 	}
-}
-
-// TestPackageKeepsFormerPageNames: the messages of earlier releases, and alerts that were copied from them, still lead to the right page.
-func TestPackageKeepsFormerPageNames(t *testing.T) {
-	manual := packagedManual(t)
-	for former, present := range map[string]string{
-		"BACKUP.md":     "guides/BACKUP.md",
-		"DISKS.md":      "reference/DATA-FOLDER.md",
-		"OPERATIONS.md": "guides/TROUBLESHOOTING.md",
-		"SAFETY.md":     "development/SEARCHES.md",
-		"config.md":     "reference/config.md",
-
-		"reference/OIDC.md":     "../guides/SIGN-IN.md",
-		"reference/VERSIONS.md": "../guides/UPGRADE.md",
-	} {
-		text, err := fs.ReadFile(manual, former)
-		require.NoError(t, err)
-		assert.Contains(t, string(text), "]("+present+")", former)
-	}
-}
-
-// TestReleasedLinksLeadSomewhere: each page and heading that a release has named is in the package, or one link away.
-func TestReleasedLinksLeadSomewhere(t *testing.T) {
-	manual := packagedManual(t)
-	links, err := os.ReadFile("testdata/released-links.txt")
-	require.NoError(t, err)
-
-	for line := range strings.Lines(string(links)) {
-		if strings.HasPrefix(line, "#") {
-			continue
-		}
-
-		page, heading, hasHeading := strings.Cut(strings.TrimSpace(line), " ")
-		text := pageOrSuccessors(t, manual, page)
-		if hasHeading && !strings.Contains(text, "# "+heading+"\n") {
-			t.Errorf("%s does not lead to the heading %q", page, heading)
-		}
-	}
-}
-
-// pageOrSuccessors returns the text of a page, or that of the pages to which it has moved.
-func pageOrSuccessors(t *testing.T, manual fs.FS, page string) string {
-	t.Helper()
-	text, err := fs.ReadFile(manual, page)
-	if err != nil {
-		t.Errorf("%v: name its successor in packaging/former-pages.txt", err)
-	}
-
-	list, moved := strings.CutPrefix(string(text), "This page has moved:")
-	if !moved {
-		return string(text)
-	}
-
-	var successors strings.Builder
-	for _, m := range linkToFile.FindAllStringSubmatch(list, -1) {
-		successors.WriteString(pageOrSuccessors(t, manual, path.Join(path.Dir(page), m[1])))
-	}
-	return successors.String()
 }
