@@ -119,14 +119,14 @@ func (m *machine) BootDevice(context.Context, *node.Node) (bmc.BootDevice, error
 	return bmc.BootDevice{Device: m.boot, Known: m.boot != ""}, m.readErr
 }
 
-func (m *machine) SetBootDevice(ctx context.Context, _ *node.Node, d string, _ bool, p bmc.Permit) error {
+func (m *machine) SetBootDevice(ctx context.Context, _ *node.Node, d string, _ bool, p bmc.Permit) (*node.Learned, error) {
 	if err := m.pass(ctx, p); err != nil {
-		return err
+		return nil, err
 	}
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	m.boot = d
-	return m.sendErr
+	return nil, m.sendErr
 }
 func (m *machine) BootDevices(*node.Node) []string { return []string{"pxe", "disk"} }
 func (m *machine) validate(n *node.Node) error {

@@ -40,7 +40,7 @@ func (r *rack) BootDevice(ctx context.Context, n *node.Node) (bmc.BootDevice, er
 	return r.m[n.UUID].BootDevice(ctx, n)
 }
 
-func (r *rack) SetBootDevice(ctx context.Context, n *node.Node, d string, persist bool, p bmc.Permit) error {
+func (r *rack) SetBootDevice(ctx context.Context, n *node.Node, d string, persist bool, p bmc.Permit) (*node.Learned, error) {
 	return r.m[n.UUID].SetBootDevice(ctx, n, d, persist, p)
 }
 func (r *rack) Prepare(n *node.Node) (bmc.Handle, error) { return r.m[n.UUID], nil }

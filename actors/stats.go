@@ -8,7 +8,6 @@ import (
 
 	"ferrite/actors/internal/latency"
 	"ferrite/actors/internal/sweep"
-	"ferrite/bmc"
 )
 
 // counters are what a fleet counts since its start.
@@ -47,9 +46,6 @@ func (f *Fleet) Stats() Stats {
 
 // SubnetFailures counts the subnet outages in the log that this conductor reports now. Each is reported by exactly one conductor.
 func (f *Fleet) SubnetFailures() int { return f.sweep.Outages() }
-
-// Demand is what the sweep asks of the drivers.
-type Demand = bmc.Demand
 
 // Latency is one histogram of BMC request times.
 type Latency = latency.Histogram

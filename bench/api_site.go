@@ -38,7 +38,7 @@ func newAPISite(ctx context.Context, cfg APIConfig) (*apiSite, error) {
 		return nil, err
 	}
 	s := &apiSite{apiCaller: &apiCaller{APIConfig: cfg, cpu: cpuTime, hosts: []string{strings.TrimPrefix(c.APIURL(), "http://")}}, conductor: c, data: dir}
-	err = c.Seed(ctx, cfg.Nodes, func(i int) (string, map[string]any) { return s.name(i), driverInfo(i, 623) })
+	err = c.Seed(ctx, "ipmi", cfg.Nodes, func(i int) (string, map[string]any) { return s.name(i), driverInfo(i, 623) }, nil)
 	if err == nil {
 		err = await(ctx, 10*time.Minute, func() bool { return c.Activated() >= cfg.Nodes })
 	}

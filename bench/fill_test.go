@@ -34,7 +34,7 @@ func TestTheAPIShowsWhatANodeWasFilledWith(t *testing.T) {
 		{"real", fill.Order{Deploy: true, Drive: 20_000}, node.Active},
 		{"patched", fill.Order{Drive: 20_000}, node.Available},
 	} {
-		require.NoError(t, c.SeedAs(t.Context(), "fake-hardware", 1, func(int) (string, map[string]any) { return x.name, nil }))
+		require.NoError(t, c.Seed(t.Context(), "fake-hardware", 1, func(int) (string, map[string]any) { return x.name, nil }, nil))
 		x.order.Names, x.order.First = []string{x.name}, i
 		require.NoError(t, fill.Nodes(t.Context(), c, x.order))
 

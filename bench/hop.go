@@ -79,7 +79,7 @@ type hopWorker struct {
 }
 
 func newHopWorker(context.Context, setup) (role, error) {
-	t, err := cluster.Remote("127.0.0.1:0", nil)
+	t, err := cluster.Remote(nil, "127.0.0.1:0", nil)
 	if err != nil {
 		return nil, err
 	}

@@ -100,9 +100,9 @@ func (m *member) do(ctx context.Context, q request) (reply, error) {
 	switch q.Do {
 	case "seed": // N nodes
 		info := func(i int) (string, map[string]any) { return ident(i), m.s.driverInfo(i) }
-		return reply{}, m.c.SeedKnown(ctx, m.s.hardwareType(), q.N, info, m.s.identity)
+		return reply{}, m.c.Seed(ctx, m.s.hardwareType(), q.N, info, m.s.identity)
 	case "seed fakes": // N nodes without a BMC
-		return reply{}, m.c.SeedAs(ctx, "fake-hardware", q.N, func(i int) (string, map[string]any) { return ident(q.From + i), nil })
+		return reply{}, m.c.Seed(ctx, "fake-hardware", q.N, func(i int) (string, map[string]any) { return ident(q.From + i), nil }, nil)
 	case "sweep": // how many nodes it has, how many of them were confirmed by their BMC since it has them; the log's leader
 		a := reply{Count: m.c.Activated()}
 		m.c.Fleet().Sweep().Ages(time.Now(), func(time.Duration) { a.Seen++ })

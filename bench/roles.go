@@ -92,7 +92,7 @@ func newConductorWorker(ctx context.Context, s setup) (role, error) {
 		return nil, err
 	}
 	if w.c.Store().Len(persistence.KindNode) == 0 { // a restarted conductor has its nodes
-		err = w.c.SeedKnown(ctx, s.hardwareType(), s.BMCs, func(i int) (string, map[string]any) { return ident(i), s.driverInfo(i) }, s.identity)
+		err = w.c.Seed(ctx, s.hardwareType(), s.BMCs, func(i int) (string, map[string]any) { return ident(i), s.driverInfo(i) }, s.identity)
 	}
 	if err == nil {
 		err = await(ctx, 3*time.Minute, func() bool { return w.c.Activated() >= w.n })
@@ -160,7 +160,7 @@ func (w *conductorWorker) do(ctx context.Context, q request) (reply, error) {
 	case "add redfish": // as many Redfish nodes again, at port N
 		more := setup{Redfish: true, Port: q.N}
 		info := func(i int) (string, map[string]any) { return ident(w.n + i), more.driverInfo(w.n + i) }
-		return reply{}, w.c.SeedKnown(ctx, more.hardwareType(), w.n, info, func(i int) node.Identity { return more.identity(w.n + i) })
+		return reply{}, w.c.Seed(ctx, more.hardwareType(), w.n, info, func(i int) node.Identity { return more.identity(w.n + i) })
 	case "ages of": // hardware type To
 		return w.agesOf(q.To), nil
 	case "cpu":

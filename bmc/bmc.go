@@ -82,13 +82,9 @@ type BootDevice struct {
 // Boot reads and sets the boot device.
 type Boot interface {
 	BootDevice(ctx context.Context, n *node.Node) (BootDevice, error)
-	SetBootDevice(ctx context.Context, n *node.Node, device string, persistent bool, p Permit) error
+	// SetBootDevice returns what the node must store about the device; nil = nothing.
+	SetBootDevice(ctx context.Context, n *node.Node, device string, persistent bool, p Permit) (*node.Learned, error)
 	BootDevices(n *node.Node) []string // supported ones, in Ironic's order
-}
-
-// BootRecorder is a Boot that may have to store the device in the node, depending on the BMC's answer.
-type BootRecorder interface {
-	RecordBootDevice(ctx context.Context, n *node.Node, device string, persistent bool, p Permit) (*node.Learned, error)
 }
 
 // Identity names the machine's vendor, lower case, "" = unknown.

@@ -36,10 +36,10 @@ func TestAStreamDroppedWhileItDialsSparesTheNext(t *testing.T) { // S20
 		return
 	}
 	cable := &heldCable{back: make(chan struct{})}
-	here, err := RemoteThrough(cable, "127.0.0.1:0", nil)
+	here, err := Remote(cable, "127.0.0.1:0", nil)
 	require.NoError(t, err)
 	r := serving(t, here)
-	there, err := Remote("127.0.0.1:0", nil)
+	there, err := Remote(nil, "127.0.0.1:0", nil)
 	require.NoError(t, err)
 	serving(t, there)
 

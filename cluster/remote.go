@@ -46,13 +46,8 @@ type actors struct {
 
 // Remote makes a Transport of protoactor's remote that listens on host:port. With t both sides present certificates; t is called for
 // each connection, because they are renewed while the transport runs. Its Start writes a global of gRPC's: several in one process are
-// a data race that is not ours (use Network in tests).
-func Remote(listen string, t func() *tls.Config) (tr Transport, err error) {
-	return RemoteThrough(nil, listen, t)
-}
-
-// RemoteThrough is Remote with a cable that it sends through; nil = the network.
-func RemoteThrough(cable Cable, listen string, t func() *tls.Config) (tr Transport, err error) {
+// a data race that is not ours (use Network in tests). It sends through cable; nil = the network.
+func Remote(cable Cable, listen string, t func() *tls.Config) (tr Transport, err error) {
 	host, text, err := net.SplitHostPort(listen)
 	if err != nil {
 		return nil, fmt.Errorf("remote-listen is %q: wanted ADDRESS:PORT, like 10.0.0.1:6387", listen)

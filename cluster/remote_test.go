@@ -65,7 +65,7 @@ func TestRemote(t *testing.T) {
 	}
 	var rs []*Router
 	for range 2 {
-		tr, err := Remote("127.0.0.1:0", nil)
+		tr, err := Remote(nil, "127.0.0.1:0", nil)
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -79,21 +79,21 @@ func TestATakenRemotePortIsNamed(t *testing.T) {
 	if ranApart(t) {
 		return
 	}
-	tr, err := Remote("127.0.0.1:0", nil)
+	tr, err := Remote(nil, "127.0.0.1:0", nil)
 	if err != nil {
 		t.Fatal(err)
 	}
 	defer tr.Close()
-	if _, err := Remote(tr.Addr(), nil); err == nil {
+	if _, err := Remote(nil, tr.Addr(), nil); err == nil {
 		t.Error("a second one listens at the same place")
 	}
-	if _, err := Remote("here", nil); err == nil {
+	if _, err := Remote(nil, "here", nil); err == nil {
 		t.Error("\"here\" is no address")
 	}
 }
 
 // A call through a cut cable has no answer; once it is mended, one of the next has, over the same remotes.
-func TestRemoteThroughACable(t *testing.T) {
+func TestRemoteACable(t *testing.T) {
 	if ranApart(t) {
 		return
 	}
@@ -103,7 +103,7 @@ func TestRemoteThroughACable(t *testing.T) {
 	for _, h := range hosts {
 		s := netfault.New(h)
 		t.Cleanup(s.Close)
-		tr, err := RemoteThrough(s, h+":0", nil)
+		tr, err := Remote(s, h+":0", nil)
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -140,7 +140,7 @@ func TestLargeCallsFindTheirAnswers(t *testing.T) {
 	}
 	var rs []*Router
 	for range 2 {
-		tr, err := Remote("127.0.0.1:0", nil)
+		tr, err := Remote(nil, "127.0.0.1:0", nil)
 		if err != nil {
 			t.Fatal(err)
 		}

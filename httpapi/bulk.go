@@ -27,7 +27,7 @@ import (
 
 // Jobs stores bulk jobs; bulk.Jobs implements it and documents the methods.
 type Jobs interface {
-	CreateOnce(ctx context.Context, job *inventory.Job, body string, targets []inventory.JobTarget, receipt *node.Receipt) error
+	Create(ctx context.Context, job *inventory.Job, body string, targets []inventory.JobTarget, receipt *node.Receipt) error
 	Cancel(ctx context.Context, id, reason string) (*inventory.Job, error)
 	Get(id string) (*inventory.Job, bool)
 	List() []*inventory.Job
@@ -232,10 +232,10 @@ func (r *request) storeJob(job *inventory.Job, body string, targets []inventory.
 	defer cancel()
 
 	if r.key == nil {
-		return r.s.cfg.Jobs.CreateOnce(ctx, job, body, targets, nil)
+		return r.s.cfg.Jobs.Create(ctx, job, body, targets, nil)
 	}
 	receipt := r.key.Receipt(receipts.Answer{Location: "/v1/x/bulk/" + job.UUID, Created: job.UUID})
-	return r.s.cfg.Jobs.CreateOnce(ctx, job, body, targets, receipt)
+	return r.s.cfg.Jobs.Create(ctx, job, body, targets, receipt)
 }
 
 // cancelJob is POST /v1/x/bulk/{job}/cancel.

@@ -19,7 +19,6 @@ import (
 	"ferrite/internal/text/hostrange"
 	"ferrite/node"
 	"ferrite/node/inventory/wire"
-	"ferrite/persistence"
 )
 
 // maxEnrolled is how many machines one request may create, so that it ends within seconds.
@@ -135,7 +134,7 @@ func (r *request) planEnrollment() (plan wire.Plan, err error) {
 	macs := map[string][]string{}
 	r.s.cfg.Store.Nodes(nil, func(n *node.Node) bool {
 		nodes = append(nodes, n)
-		macs[n.UUID] = persistence.PortAddresses(r.s.cfg.Store, n.UUID)
+		macs[n.UUID] = r.s.cfg.Store.PortAddresses(n.UUID)
 		return true
 	})
 	if plan, err = r.s.cfg.Planner(q, nodes, macs, r.drivers()); err != nil {

@@ -63,7 +63,7 @@ func (f forecast) distinctive(n *node.Node, i node.Identity) node.Identity {
 }
 
 // forecastDisks reads the record of a node's disks, or else its inventory.
-func forecastDisks(store persistence.Reader, n *node.Node) *flowplan.DiskForecast {
+func forecastDisks(store persistence.DiskReader, n *node.Node) *flowplan.DiskForecast {
 	if n.KnownDisks() != "" {
 		return flowplan.ForecastDisks(n, nil)
 	}

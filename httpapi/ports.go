@@ -62,9 +62,9 @@ func nodeOfPort(p *inventory.Port) string { return p.NodeUUID }
 
 // searchPorts has the links unpacked only for a list that shows them. No list is filtered or sorted by them.
 // A descending list begins with the newest port, because otherwise each port would displace an older one and be unpacked.
-func searchPorts(store persistence.Reader, after *inventory.Port, p *paging[inventory.Port], wanted, fn func(*inventory.Port) bool) {
+func searchPorts(store persistence.Store, after *inventory.Port, p *paging[inventory.Port], wanted, fn func(*inventory.Port) bool) {
 	showsLinks := slices.Contains(wire.Ports.Names(p.fields), "local_link_connection")
-	persistence.FindPorts(store, persistence.PortSearch{After: after, Wanted: wanted, WithoutLinks: !showsLinks, NewestFirst: p.desc}, fn)
+	store.FindPorts(persistence.PortSearch{After: after, Wanted: wanted, WithoutLinks: !showsLinks, NewestFirst: p.desc}, fn)
 }
 
 // filterPorts narrows a list by the query.

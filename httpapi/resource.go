@@ -52,7 +52,7 @@ type resource[T any] struct {
 	settle func(r *request, old, want *T) (changed []string, err error)
 
 	// search finds the items of a list faster than a walk over all; may be nil.
-	search func(store persistence.Reader, after *T, p *paging[T], wanted, fn func(*T) bool)
+	search func(store persistence.Store, after *T, p *paging[T], wanted, fn func(*T) bool)
 }
 
 // kind is a resource of any type.

@@ -41,9 +41,6 @@ const (
 	HTTPPush                             // HttpPushUri
 )
 
-// None reports whether the BMC is known to take no image at all.
-func (w UpdateWays) None() bool { return w == WaysKnown }
-
 // Has reports whether the BMC is known to offer one of these ways.
 func (w UpdateWays) Has(ways UpdateWays) bool { return w&ways != 0 }
 

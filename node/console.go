@@ -19,9 +19,7 @@ func (d Drivers) ConsoleLost(n *Node, self Owner) bool {
 }
 
 // RestoreLine says that a wanted console, or its serial line, is not open on this conductor (N4). Only the node's actor sends it.
-type RestoreLine struct {
-	Continues bool // it has no effect
-}
+type RestoreLine struct{}
 
 // MsgName names the message.
 func (RestoreLine) MsgName() string { return "RestoreLine" }

@@ -141,6 +141,3 @@ func (s State) Unstable() bool { return StateTable[s].Unstable }
 
 // Row returns what the table says of a state.
 func (s State) Row() StateRow { return StateTable[s] }
-
-// Stable reports whether a state may be a target.
-func (s State) Stable() bool { return StateTable[s].Stable }

@@ -116,9 +116,6 @@ func (n *Node) EndHolds(kinds ...HoldKind) {
 	}
 }
 
-// EndMaintenance ends all holds.
-func (n *Node) EndMaintenance() { n.setHolds(nil) }
-
 // KeepOnlyHolds ends all holds but those that HoldsAfter has returned.
 func (n *Node) KeepOnlyHolds(kept []Hold) { n.setHolds(kept) }
 

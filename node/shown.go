@@ -5,9 +5,6 @@ package node
 
 // Ironic's clients know nothing of a stop, so it shows in the fields that they read (I7). The record keeps its own values.
 
-// ShowsStop equals WrongMachine, because every stop is shown.
-func (n *Node) ShowsStop() bool { return n.WrongMachine() }
-
 // ShownPower is the API's power_state. While that is unknown, Nova neither chooses the node nor acts on its instance.
 func (n *Node) ShownPower() PowerState {
 	if n.WrongMachine() {

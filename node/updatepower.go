@@ -3,8 +3,6 @@
 
 package node
 
-import "slices"
-
 // A firmware update switches its machine off and on in two steps, so that its driver can wait or send an image between them (ADR 82).
 // Both count as a reboot for the BMC if one of the driver's follow-ups comes next.
 var (
@@ -35,13 +33,4 @@ func (st StepSpec) StartsForUpdate() bool { return st.isForBMC(StartStep) }
 
 func (st StepSpec) isForBMC(like StepSpec) bool {
 	return st.Is(like.Interface, like.Step) && st.Args[ForBMCArg] == true
-}
-
-// AsksShutdownFirst reports whether one of the step's images asks to be sent while the machine is off.
-func (st StepSpec) AsksShutdownFirst() bool {
-	images, _ := st.Args[firmwareArguments[st.Name()]].([]any)
-	return slices.ContainsFunc(images, func(image any) bool {
-		entry, _ := image.(map[string]any)
-		return entry[ShutDownFirstKey] == true
-	})
 }

@@ -7,7 +7,7 @@ import (
 	"ferrite/node/inventory"
 )
 
-// DiskReader is a Reader that can decode the disks of an inventory, or other members, without the rest, which is about ten times as large.
+// DiskReader decodes the disks of an inventory, or other members, without the rest, which is about ten times as large.
 type DiskReader interface {
 	// StoredInventory is StoredMembers for the Inventory alone. It does not parse the plugin data.
 	StoredInventory(nodeUUID string, names ...string) *inventory.Hardware
@@ -16,16 +16,12 @@ type DiskReader interface {
 }
 
 // InventoryOf returns a node's inventory with at least these members of its Inventory; nil = it has none.
-func InventoryOf(r Reader, nodeUUID string, names ...string) *inventory.Hardware {
-	if fast, can := r.(DiskReader); can {
-		// The controllers tell a BMC's inventory from an agent's, and complete its disks.
-		return fast.StoredInventory(nodeUUID, append([]string{"storage_controllers"}, names...)...)
-	}
-	h, _ := One[inventory.Hardware](r, nodeUUID)
-	return h
+func InventoryOf(r DiskReader, nodeUUID string, names ...string) *inventory.Hardware {
+	// The controllers tell a BMC's inventory from an agent's, and complete its disks.
+	return r.StoredInventory(nodeUUID, append([]string{"storage_controllers"}, names...)...)
 }
 
 // DisksOf returns the disks of a node's inventory; nil = it has none.
-func DisksOf(r Reader, nodeUUID string) []any {
+func DisksOf(r DiskReader, nodeUUID string) []any {
 	return InventoryOf(r, nodeUUID, "disks").Disks()
 }

@@ -101,6 +101,7 @@ type Store interface {
 
 	Stasher
 	LargeReader
+	PortSearcher
 	DiskReader
 	BIOSReader
 	UsageReader

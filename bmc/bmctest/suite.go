@@ -166,7 +166,7 @@ func permits(t *testing.T, h Harness) {
 			require.ErrorIs(t, h.Driver.Power.SetPower(t.Context(), h.Node, a, p), bmc.ErrPermit, "%s with permit %s", a, name)
 		}
 		if h.Driver.Boot != nil {
-			require.ErrorIs(t, h.Driver.Boot.SetBootDevice(t.Context(), h.Node, "pxe", false, p), bmc.ErrPermit, "boot device with permit %s", name)
+			require.ErrorIs(t, ErrorOf(h.Driver.Boot.SetBootDevice(t.Context(), h.Node, "pxe", false, p)), bmc.ErrPermit, "boot device with permit %s", name)
 		}
 	}
 	if h.Mutations != nil && h.Mutations() != before {
@@ -185,7 +185,7 @@ func bootDevice(t *testing.T, h Harness) {
 		devices = b.BootDevices(h.Node)
 	}
 	for _, device := range devices {
-		if err := b.SetBootDevice(t.Context(), h.Node, device, false, Permit{}); err != nil {
+		if _, err := b.SetBootDevice(t.Context(), h.Node, device, false, Permit{}); err != nil {
 			t.Errorf("set %s: %v", device, err)
 			continue
 		}
@@ -194,7 +194,7 @@ func bootDevice(t *testing.T, h Harness) {
 			t.Errorf("after set %s it is %+v, %v: wanted %+v", device, got, err, want)
 		}
 	}
-	err := b.SetBootDevice(t.Context(), h.Node, "floppy", false, Permit{})
+	_, err := b.SetBootDevice(t.Context(), h.Node, "floppy", false, Permit{})
 	var refused *node.Error
 	if !errors.As(err, &refused) || refused.Kind != node.Invalid || refused.Text != "Invalid boot device floppy specified." {
 		t.Errorf("set floppy gave %v: wanted invalid, \"Invalid boot device floppy specified.\"", err)
@@ -350,3 +350,6 @@ func runSteps(t *testing.T, h Harness) {
 		t.Errorf("an unknown step gave %v: wanted *node.Error of kind unsupported", err)
 	}
 }
+
+// ErrorOf drops the result of a call, so that its error can be an argument.
+func ErrorOf[T any](_ T, err error) error { return err }

@@ -105,11 +105,11 @@ func (*driver) BootDevice(context.Context, *node.Node) (bmc.BootDevice, error) {
 }
 
 // SetBootDevice accepts pxe and forgets persistent.
-func (f *driver) SetBootDevice(ctx context.Context, n *node.Node, device string, _ bool, p bmc.Permit) error {
+func (f *driver) SetBootDevice(ctx context.Context, n *node.Node, device string, _ bool, p bmc.Permit) (*node.Learned, error) {
 	if device != "pxe" {
-		return &node.Error{Op: "SetBootDevice", Node: n.UUID, Kind: node.Invalid, Text: fmt.Sprintf("Invalid boot device %s specified.", device)}
+		return nil, &node.Error{Op: "SetBootDevice", Node: n.UUID, Kind: node.Invalid, Text: fmt.Sprintf("Invalid boot device %s specified.", device)}
 	}
-	return f.set(ctx, p)
+	return nil, f.set(ctx, p)
 }
 
 // BootDevices is pxe alone.

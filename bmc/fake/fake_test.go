@@ -25,11 +25,11 @@ func TestConformance(t *testing.T) {
 func TestBootDeviceIsPXE(t *testing.T) {
 	d := fake.New(fake.Config{})
 	n := &node.Node{UUID: "n"}
-	err := d.Boot.SetBootDevice(t.Context(), n, "disk", true, bmctest.Permit{})
+	_, err := d.Boot.SetBootDevice(t.Context(), n, "disk", true, bmctest.Permit{})
 	if err == nil || err.Error() != "Invalid boot device disk specified." {
 		t.Errorf("set disk gave %v", err)
 	}
-	if err := d.Boot.SetBootDevice(t.Context(), n, "pxe", true, bmctest.Permit{}); err != nil {
+	if _, err := d.Boot.SetBootDevice(t.Context(), n, "pxe", true, bmctest.Permit{}); err != nil {
 		t.Errorf("set pxe: %v", err)
 	}
 	if b, err := d.Boot.BootDevice(t.Context(), n); b != (bmc.BootDevice{Device: "pxe", Known: true}) || err != nil {

@@ -37,9 +37,9 @@ func (noop) BootDevice(context.Context, *node.Node) (bmc.BootDevice, error) {
 }
 
 // SetBootDevice checks the name and does nothing.
-func (d noop) SetBootDevice(_ context.Context, n *node.Node, device string, _ bool, _ bmc.Permit) error {
+func (d noop) SetBootDevice(_ context.Context, n *node.Node, device string, _ bool, _ bmc.Permit) (*node.Learned, error) {
 	if !slices.Contains(d.BootDevices(n), device) {
-		return &node.Error{Op: "SetBootDevice", Node: n.UUID, Kind: node.Invalid, Text: fmt.Sprintf("Invalid boot device %s specified.", device)}
+		return nil, &node.Error{Op: "SetBootDevice", Node: n.UUID, Kind: node.Invalid, Text: fmt.Sprintf("Invalid boot device %s specified.", device)}
 	}
-	return nil
+	return nil, nil
 }

@@ -12,10 +12,10 @@ import (
 
 func TestNoopTakesNamesAlone(t *testing.T) {
 	d := Noop()
-	if err := d.Boot.SetBootDevice(context.Background(), &node.Node{}, "disk", true, nil); err != nil {
+	if _, err := d.Boot.SetBootDevice(context.Background(), &node.Node{}, "disk", true, nil); err != nil {
 		t.Error(err)
 	}
-	if err := d.Boot.SetBootDevice(context.Background(), &node.Node{}, "cdrom", true, nil); err == nil {
+	if _, err := d.Boot.SetBootDevice(context.Background(), &node.Node{}, "cdrom", true, nil); err == nil {
 		t.Error("an unknown boot device was taken")
 	}
 	b, err := d.Boot.BootDevice(context.Background(), &node.Node{})

@@ -174,13 +174,13 @@ func TestForcedBootDeviceIsSetBeforePowerOn(t *testing.T) {
 func TestPersistentBootDevice(t *testing.T) {
 	f, e := fleet(t, nil), started(t, patient())
 	n := at(f.Addr(0))
-	if err := e.Driver().Boot.SetBootDevice(t.Context(), n, "cdrom", true, bmctest.Permit{}); err != nil {
+	if _, err := e.Driver().Boot.SetBootDevice(t.Context(), n, "cdrom", true, bmctest.Permit{}); err != nil {
 		t.Fatal(err)
 	}
 	if device, persistent := f.BMC(0).BootDevice(); device != "cdrom" || !persistent {
 		t.Errorf("the machine boots from %q, persistent %v: wanted cdrom for good", device, persistent)
 	}
-	err := e.Driver().Boot.SetBootDevice(t.Context(), n, "usb", true, bmctest.Permit{})
+	_, err := e.Driver().Boot.SetBootDevice(t.Context(), n, "usb", true, bmctest.Permit{})
 	var refused *node.Error
 	if !errors.As(err, &refused) || refused.Text != "Invalid boot device usb specified." {
 		t.Errorf("set usb gave %v", err)

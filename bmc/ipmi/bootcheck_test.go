@@ -17,26 +17,26 @@ func TestABootDeviceThatTheBMCDropsIsAnError(t *testing.T) {
 	f, boot := fleet(t, nil), started(t, patient()).Driver().Boot
 	supermicro := at(f.Addr(0))
 	supermicro.Properties = map[string]any{"vendor": "supermicro"}
-	require.NoError(t, boot.SetBootDevice(t.Context(), supermicro, "disk", true, bmctest.Permit{}))
-	require.NoError(t, boot.SetBootDevice(t.Context(), at(f.Addr(0)), "disk", true, bmctest.Permit{}))
+	require.NoError(t, bmctest.ErrorOf(boot.SetBootDevice(t.Context(), supermicro, "disk", true, bmctest.Permit{})))
+	require.NoError(t, bmctest.ErrorOf(boot.SetBootDevice(t.Context(), at(f.Addr(0)), "disk", true, bmctest.Permit{})))
 	require.NoError(t, f.BMC(0).SetFault(sim.ForgetsBoot))
-	require.ErrorContains(t, boot.SetBootDevice(t.Context(), at(f.Addr(0)), "pxe", false, bmctest.Permit{}), "has accepted the boot device, but reports disk")
-	require.NoError(t, boot.SetBootDevice(t.Context(), at(f.Addr(0), "ipmi_force_boot_device", true), "pxe", false, bmctest.Permit{}))
-	require.NoError(t, boot.SetBootDevice(t.Context(), at(f.Addr(0), keyReadBack, false), "pxe", true, bmctest.Permit{}))
+	require.ErrorContains(t, bmctest.ErrorOf(boot.SetBootDevice(t.Context(), at(f.Addr(0)), "pxe", false, bmctest.Permit{})), "has accepted the boot device, but reports disk")
+	require.NoError(t, bmctest.ErrorOf(boot.SetBootDevice(t.Context(), at(f.Addr(0), "ipmi_force_boot_device", true), "pxe", false, bmctest.Permit{})))
+	require.NoError(t, bmctest.ErrorOf(boot.SetBootDevice(t.Context(), at(f.Addr(0), keyReadBack, false), "pxe", true, bmctest.Permit{})))
 }
 
 func TestABMCThatReportsNoBootDeviceIsBelieved(t *testing.T) {
 	t.Parallel()
 	f := fleet(t, nil)
 	require.NoError(t, f.BMC(0).SetFault(sim.ForgetsBoot))
-	require.NoError(t, started(t, patient()).Driver().Boot.SetBootDevice(t.Context(), at(f.Addr(0)), "pxe", false, bmctest.Permit{}))
+	require.NoError(t, bmctest.ErrorOf(started(t, patient()).Driver().Boot.SetBootDevice(t.Context(), at(f.Addr(0)), "pxe", false, bmctest.Permit{})))
 }
 
 func TestBootFlagsThatDoNotShowAreSetAgain(t *testing.T) { // H4
 	t.Parallel()
 	f, boot := fleet(t, nil), started(t, patient()).Driver().Boot
 	f.BMC(0).SetReactions(sim.Obeys, sim.Obeys, sim.Ignores, sim.Ignores, sim.Obeys) // The flags are the third command.
-	require.NoError(t, boot.SetBootDevice(t.Context(), at(f.Addr(0)), "pxe", false, bmctest.Permit{}))
+	require.NoError(t, bmctest.ErrorOf(boot.SetBootDevice(t.Context(), at(f.Addr(0)), "pxe", false, bmctest.Permit{})))
 	device, _ := f.BMC(0).BootDevice()
 	require.Equal(t, "pxe", device)
 	require.Equal(t, 5, f.BMC(0).Reacted())

@@ -132,7 +132,7 @@ func TestEveryCommandReachesOnlyItsBlade(t *testing.T) {
 				t.Fatalf("%s: %v", what, err)
 			}
 		}
-		must("boot device", d.Boot.SetBootDevice(ctx, n, "pxe", true, p))
+		must("boot device", bmctest.ErrorOf(d.Boot.SetBootDevice(ctx, n, "pxe", true, p)))
 		for _, a := range []bmc.Action{bmc.On, bmc.Reset, bmc.NMI, bmc.SoftOff, bmc.Off, bmc.On} {
 			must(string(a), d.Power.SetPower(ctx, n, a, p))
 		}

@@ -65,7 +65,7 @@ func TestBladesOfOpenIPMI(t *testing.T) {
 		t.Fatalf("ipmi_sim does not answer: %v", err)
 	}
 
-	if err := errors.Join(d.Boot.SetBootDevice(ctx, n, "pxe", false, p), d.Power.SetPower(ctx, n, bmc.On, p), d.Power.SetPower(ctx, n, bmc.Reset, p)); err != nil {
+	if err := errors.Join(bmctest.ErrorOf(d.Boot.SetBootDevice(ctx, n, "pxe", false, p)), d.Power.SetPower(ctx, n, bmc.On, p), d.Power.SetPower(ctx, n, bmc.Reset, p)); err != nil {
 		t.Fatal(err)
 	}
 	resets := first.calls(func(c string) bool { return strings.Contains(c, "set reset") })

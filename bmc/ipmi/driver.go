@@ -196,31 +196,24 @@ func (d driver) BootDevice(ctx context.Context, n *node.Node) (bmc.BootDevice, e
 	return parseBoot(data), nil
 }
 
-// SetBootDevice sends the commands of BootPlan and reads the device back; the caller must first store the result of PlanBoot.
-func (d driver) SetBootDevice(ctx context.Context, n *node.Node, device string, persistent bool, p bmc.Permit) error {
-	plan, err := BootPlan(n, device, persistent, d.e.cfg)
-	if err != nil {
-		return err
-	}
-	if err := d.boot(ctx, n, "chassis bootdev "+device, plan.Commands, p); err != nil {
-		return err
-	}
-	return d.confirmBoot(ctx, n, device, plan.Commands[len(plan.Commands)-1], p)
-}
-
-// RecordBootDevice is SetBootDevice, and returns what PlanBoot would have had stored. A flow stores that before it powers the machine on.
-func (d driver) RecordBootDevice(ctx context.Context, n *node.Node, device string, persistent bool, p bmc.Permit) (*node.Learned, error) {
+// SetBootDevice sends the commands of BootPlan, reads the device back, and returns what PlanBoot would have had stored.
+// A flow stores that before it powers the machine on.
+func (d driver) SetBootDevice(ctx context.Context, n *node.Node, device string, persistent bool, p bmc.Permit) (*node.Learned, error) {
 	if device == node.KeepBootDevice {
 		return &node.Learned{Internal: map[string]any{keyPersistent: nil, keyNext: nil}}, nil
 	}
-	internal, err := d.PlanBoot(n, device, persistent)
-	if err == nil {
-		err = d.SetBootDevice(ctx, n, device, persistent, p)
-	}
-	if err != nil || internal == nil {
+	plan, err := BootPlan(n, device, persistent, d.e.cfg)
+	if err != nil {
 		return nil, err
 	}
-	return &node.Learned{Internal: map[string]any{keyPersistent: internal[keyPersistent], keyNext: internal[keyNext]}}, nil
+	if err := d.boot(ctx, n, "chassis bootdev "+device, plan.Commands, p); err != nil {
+		return nil, err
+	}
+	err = d.confirmBoot(ctx, n, device, plan.Commands[len(plan.Commands)-1], p)
+	if err != nil || plan.Internal == nil {
+		return nil, err
+	}
+	return &node.Learned{Internal: map[string]any{keyPersistent: plan.Internal[keyPersistent], keyNext: plan.Internal[keyNext]}}, nil
 }
 
 // PlanBoot returns the data to store in driver_internal_info before SetBootDevice; nil = nothing. It does no IO.

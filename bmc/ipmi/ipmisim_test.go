@@ -223,7 +223,7 @@ func TestOpenIPMI(t *testing.T) {
 	t.Run("persistent boot device", func(t *testing.T) {
 		o, e, n := start(t)
 		n.Properties = map[string]any{"capabilities": "boot_mode:bios"}
-		if err := e.Driver().Boot.SetBootDevice(t.Context(), n, "pxe", true, bmctest.Permit{}); err != nil {
+		if _, err := e.Driver().Boot.SetBootDevice(t.Context(), n, "pxe", true, bmctest.Permit{}); err != nil {
 			t.Fatal(err)
 		}
 		if got := o.read("boot"); got != "pxe" {

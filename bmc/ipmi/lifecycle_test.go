@@ -263,7 +263,7 @@ func TestMinCommandIntervalAndBootDevices(t *testing.T) {
 		f, e := fleet(t, nil), started(t, cfg)
 		n := at(f.Addr(0), "ipmi_force_boot_device", true)
 		n.DriverInternalInfo = map[string]any{"persistent_boot_device": "disk"}
-		if err := e.Driver().Boot.SetBootDevice(t.Context(), n, "disk", true, bmctest.Permit{}); err != nil {
+		if _, err := e.Driver().Boot.SetBootDevice(t.Context(), n, "disk", true, bmctest.Permit{}); err != nil {
 			t.Fatal(err)
 		}
 		for _, a := range []bmc.Action{bmc.On, bmc.Reset} {
@@ -287,7 +287,7 @@ func TestMinCommandIntervalAndBootDevices(t *testing.T) {
 			last = c.Time
 		}
 		cfg.MinCommandInterval = time.Hour // longer than anybody waits
-		if err := started(t, cfg).Driver().Boot.SetBootDevice(t.Context(), at(f.Addr(1)), "disk", true, bmctest.Permit{}); err != nil {
+		if _, err := started(t, cfg).Driver().Boot.SetBootDevice(t.Context(), at(f.Addr(1)), "disk", true, bmctest.Permit{}); err != nil {
 			t.Errorf("the commands of one boot device waited for one another: %v", err)
 		}
 	})

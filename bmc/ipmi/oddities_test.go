@@ -121,7 +121,7 @@ func wholeLog(t *testing.T, e *Client, f *sim.Fleet) {
 
 func bootAcknowledge(t *testing.T, e *Client, f *sim.Fleet) {
 	for _, device := range []string{"pxe", "disk"} {
-		if err := e.Driver().Boot.SetBootDevice(t.Context(), at(f.Addr(0)), device, true, bmctest.Permit{}); err != nil {
+		if _, err := e.Driver().Boot.SetBootDevice(t.Context(), at(f.Addr(0)), device, true, bmctest.Permit{}); err != nil {
 			t.Fatal(err)
 		}
 		if got, _ := f.BMC(0).BootDevice(); got != device {
@@ -176,7 +176,7 @@ func TestPowerGoesBeforeABusySensor(t *testing.T) {
 // bootFlagsOnly: BMCs need not support boot info acknowledge; the user decides whether flags may expire.
 func bootFlagsOnly(t *testing.T, e *Client, f *sim.Fleet) {
 	set := func(n *node.Node) error {
-		return e.Driver().Boot.SetBootDevice(t.Context(), n, "pxe", false, bmctest.Permit{})
+		return bmctest.ErrorOf(e.Driver().Boot.SetBootDevice(t.Context(), n, "pxe", false, bmctest.Permit{}))
 	}
 	if err := set(at(f.Addr(0))); err == nil || !strings.Contains(err.Error(), "ipmi_disable_boot_timeout") {
 		t.Errorf("a BMC that drops boot flags: %v: wanted an error that says what to do", err)

@@ -165,7 +165,7 @@ func TestPersonalities(t *testing.T) {
 				t.Errorf("the BMC counted %d failed logins: wanted one for each user", n)
 			}
 			d, n := e.Driver(), at(f.Addr(0))
-			if err := d.Boot.SetBootDevice(t.Context(), n, "pxe", true, bmctest.Permit{}); err != nil {
+			if _, err := d.Boot.SetBootDevice(t.Context(), n, "pxe", true, bmctest.Permit{}); err != nil {
 				t.Error(err)
 			}
 			if b, err := d.Boot.BootDevice(t.Context(), n); err != nil || b.Device != "pxe" { // an answer that fills its blocks

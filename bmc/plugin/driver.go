@@ -108,26 +108,26 @@ func (d driver) BootDevice(ctx context.Context, n *node.Node) (bmc.BootDevice, e
 
 // SetBootDevice does nothing for a program without boot devices, like the interface "noop". Its caller makes only one
 // try, so the retries are here.
-func (d driver) SetBootDevice(ctx context.Context, n *node.Node, device string, persistent bool, p bmc.Permit) error {
+func (d driver) SetBootDevice(ctx context.Context, n *node.Node, device string, persistent bool, p bmc.Permit) (*node.Learned, error) {
 	if !slices.Contains(bootDevices, device) {
-		return node.Refuse("SetBootDevice", n, node.Invalid, "Invalid boot device %s specified.", device)
+		return nil, node.Refuse("SetBootDevice", n, node.Invalid, "Invalid boot device %s specified.", device)
 	}
 	for try := 1; ; try++ {
 		a, err := d.ask(ctx, n, request{Call: callSetBoot, Device: device, Persistent: &persistent}, p)
 		if a.Error == unsupported {
-			return nil
+			return nil, nil
 		}
 
 		e, described := errors.AsType[*bmc.Error](err)
 		end, _ := bmc.RetryEnd(ctx)
 		pause := bmc.Backoff(time.Second, lastPause, try)
 		if !described || !e.Later || queuetime.Of(ctx).Now().Add(pause).After(end) {
-			return err
+			return nil, err
 		}
 		select {
 		case <-time.After(pause):
 		case <-ctx.Done():
-			return err
+			return nil, err
 		}
 	}
 }

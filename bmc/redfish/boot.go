@@ -72,14 +72,8 @@ func (d driver) BootDevice(ctx context.Context, n *node.Node) (bmc.BootDevice, e
 	})
 }
 
-// SetBootDevice is RecordBootDevice for callers that keep no record.
-func (d driver) SetBootDevice(ctx context.Context, n *node.Node, device string, persistent bool, p bmc.Permit) error {
-	_, err := d.RecordBootDevice(ctx, n, device, persistent, p)
-	return err
-}
-
-// RecordBootDevice sets the boot device. Where the BMC cannot make it persistent, it is set once and stored in the node.
-func (d driver) RecordBootDevice(ctx context.Context, n *node.Node, device string, persistent bool, p bmc.Permit) (*node.Learned, error) {
+// SetBootDevice sets the boot device. Where the BMC cannot make it persistent, it is set once and stored in the node.
+func (d driver) SetBootDevice(ctx context.Context, n *node.Node, device string, persistent bool, p bmc.Permit) (*node.Learned, error) {
 	keep := device == node.KeepBootDevice
 	if bootTargets[device] == "" && !keep {
 		return nil, refusal(n, node.Invalid, "Invalid boot device %s specified.", device)

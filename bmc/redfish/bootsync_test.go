@@ -14,7 +14,7 @@ func TestFlowsSetBootModeAndSecureBoot(t *testing.T) {
 	r := newRig(t, "dell")
 	boot := func(capabilities, device string) []any {
 		r.n.InstanceInfo = map[string]any{"capabilities": capabilities}
-		if on, changed := must(r.RecordBootDevice(t.Context(), r.n, device, device == "disk", permit)).Internal[instanceSecureBoot]; changed {
+		if on, changed := must(r.SetBootDevice(t.Context(), r.n, device, device == "disk", permit)).Internal[instanceSecureBoot]; changed {
 			r.n.DriverInternalInfo = map[string]any{instanceSecureBoot: on}
 		}
 		r.host.SetPower(false)

@@ -75,13 +75,13 @@ var changes = map[string]func(ctx context.Context, r *rig) (inForce bool, err er
 		return r.host.CD() == "", err
 	},
 	"boot device": func(ctx context.Context, r *rig) (bool, error) {
-		err := r.SetBootDevice(ctx, r.n, "pxe", true, permit)
+		_, err := r.SetBootDevice(ctx, r.n, "pxe", true, permit)
 		device, _ := r.host.BootDevice()
 		return device == "pxe", err
 	},
 	"Dell's virtual CD": func(ctx context.Context, r *rig) (bool, error) {
 		r.n.Interfaces = map[string]string{"boot": "idrac-redfish-virtual-media"}
-		err := r.SetBootDevice(ctx, r.n, "cdrom", false, permit)
+		_, err := r.SetBootDevice(ctx, r.n, "cdrom", false, permit)
 		device, _ := r.host.BootDevice()
 		return device == "cdrom", err
 	},
@@ -178,7 +178,7 @@ func TestAnOverrideThatStaysOnceIsStored(t *testing.T) {
 	t.Parallel()
 	s := newSample(t, "hpe")
 	must(s.run(edit("Systems/1", `{"Boot":{"BootSourceOverrideTarget":"Hdd","BootSourceOverrideEnabled":"Once"}}`), refusing(refusalSample{Status: http.StatusOK})))
-	equal(t, "stored", must(s.RecordBootDevice(t.Context(), s.n, "disk", true, permit)).Internal[storedDevice], "disk")
+	equal(t, "stored", must(s.SetBootDevice(t.Context(), s.n, "disk", true, permit)).Internal[storedDevice], "disk")
 }
 
 func TestAnInsertWaitsForASlotThatIsStillInUse(t *testing.T) {

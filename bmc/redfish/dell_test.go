@@ -37,7 +37,7 @@ func TestDellVirtualCD(t *testing.T) {
 	r.n.Interfaces = map[string]string{"boot": "idrac-redfish-virtual-media"}
 	ok(t, r.CheckBoot(t.Context(), r.n))
 	for _, device := range []string{"cdrom", "disk"} {
-		ok(t, r.SetBootDevice(t.Context(), r.n, device, true, permit))
+		must(r.SetBootDevice(t.Context(), r.n, device, true, permit))
 		equal(t, "boot device", must(r.BootDevice(t.Context(), r.n)), bmc.BootDevice{Device: device, Persistent: true, Known: true})
 	}
 	says(t, r.bmc.Stats().Log, `BootOnce":"Disabled","ServerBoot.1.FirstBootDevice":"VCD-DVD"`)

@@ -112,7 +112,7 @@ POST Managers/BMC/VirtualMedia/CD1/Actions/VirtualMedia.EjectMedia`,
 		equal(t, "vendor", must(r.Vendor(ctx, r.n)), vendor)
 		ok(t, r.AttachMedia(ctx, r.n, node.MediaCD, "nfs://h/a.iso", permit))
 		says(t, must(r.MediaSlots(ctx, r.n)), "true nfs://h/a.iso")
-		ok(t, r.SetBootDevice(ctx, r.n, "cdrom", false, permit))
+		must(r.SetBootDevice(ctx, r.n, "cdrom", false, permit))
 		ok(t, r.SetPower(ctx, r.n, bmc.On, permit))
 		equal(t, "a used override", must(r.BootDevice(ctx, r.n)), bmc.BootDevice{})
 		ok(t, r.DetachMedia(ctx, r.n, nil, permit))
@@ -125,7 +125,7 @@ POST Managers/BMC/VirtualMedia/CD1/Actions/VirtualMedia.EjectMedia`,
 
 func TestPersistentBootDeviceOutlivesBoots(t *testing.T) {
 	eachVendor(t, func(t *testing.T, vendor string, r *rig) {
-		r.n.DriverInternalInfo = maps.Clone(must(r.RecordBootDevice(t.Context(), r.n, "disk", true, permit)).Internal)
+		r.n.DriverInternalInfo = maps.Clone(must(r.SetBootDevice(t.Context(), r.n, "disk", true, permit)).Internal)
 		for _, a := range []bmc.Action{bmc.On, bmc.Reset, bmc.Off, bmc.On} {
 			ok(t, r.SetPower(t.Context(), r.n, a, permit))
 			equal(t, "next boot", must(r.BootDevice(t.Context(), r.n)), bmc.BootDevice{Device: "disk", Persistent: true, Known: true})
@@ -140,7 +140,7 @@ func TestBootModeAndSecureBoot(t *testing.T) {
 		r.host.SetPower(true)
 		ok(t, r.SetBootMode(ctx, r.n, "bios", permit))
 		r.host.Restart()
-		ok(t, r.SetBootDevice(ctx, r.n, "pxe", false, permit)) // resets the mode on Supermicro
+		must(r.SetBootDevice(ctx, r.n, "pxe", false, permit)) // resets the mode on Supermicro
 		equal(t, "mode", must(r.BootMode(ctx, r.n)), "bios")
 		says(t, r.SetSecureBoot(ctx, r.n, true, permit), "Configuring secure boot requires UEFI for node U")
 		ok(t, r.SetBootMode(ctx, r.n, "uefi", permit))
@@ -189,7 +189,7 @@ func TestCommandsSurviveFaults(t *testing.T) {
 			ok(t, r.bmc.SetFault(simredfish.Fault(fault)))
 			r.host.SetPower(true)
 			ok(t, r.SetPower(t.Context(), r.n, bmc.Off, permit))
-			ok(t, r.SetBootDevice(t.Context(), r.n, "pxe", true, permit))
+			must(r.SetBootDevice(t.Context(), r.n, "pxe", true, permit))
 			testwait.Until(t, "power on", func() bool {
 				b, failed := errors.AsType[*bmc.Error](r.SetPower(t.Context(), r.n, bmc.On, permit))
 				if failed && (!b.Later || fault != "late-on") {

@@ -115,7 +115,7 @@ func (q quoting) Unwrap() error { return q.error }
 // quote makes an error of a BMC's messages, with the same care for passwords as a failure status gets.
 func (m *machine) quote(status int, path string, messages []object) *resource.Error {
 	body, _ := json.Marshal(object{"error": object{"message": "The change was not made.", resource.ExtendedInfo: messages}}) // it came from JSON
-	return resource.NewErrorHiding("request to", path, status, body, m.Password, m.by.Secret)
+	return resource.NewError("request to", path, status, body, m.Password, m.by.Secret)
 }
 
 // lastWords returns the messages of an answer or a task as one line, "" if it has none.

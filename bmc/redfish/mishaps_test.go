@@ -36,7 +36,10 @@ func switched(a bmc.Action) func(*rig) (any, error) {
 // everyCall has each kind of call that the driver makes.
 var everyCall = map[string]func(*rig) (any, error){
 	"power on": switched(bmc.On), "reset": switched(bmc.Reset),
-	"boot device": func(r *rig) (any, error) { return nil, r.SetBootDevice(r.t.Context(), r.n, "pxe", true, permit) },
+	"boot device": func(r *rig) (any, error) {
+		_, err := r.SetBootDevice(r.t.Context(), r.n, "pxe", true, permit)
+		return nil, err
+	},
 	"boot mode":   func(r *rig) (any, error) { return nil, r.SetBootMode(r.t.Context(), r.n, "bios", permit) },
 	"secure boot": func(r *rig) (any, error) { return nil, r.SetSecureBoot(r.t.Context(), r.n, true, permit) },
 	"media": func(r *rig) (any, error) {

@@ -13,6 +13,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"ferrite/bmc"
+	"ferrite/bmc/bmctest"
 	simredfish "ferrite/internal/sim/redfish"
 	"ferrite/node"
 )
@@ -116,11 +117,11 @@ func TestADisabledOverrideProvesNoMode(t *testing.T) {
 		r.n.Properties = map[string]any{"capabilities": c.stated}
 		r.n.BootMode = c.recorded
 		equal(t, name, must(r.BootMode(t.Context(), r.n)), c.want)
-		ok(t, r.SetBootDevice(t.Context(), r.n, "pxe", false, permit))
+		must(r.SetBootDevice(t.Context(), r.n, "pxe", false, permit))
 		says(t, r.bmc.Stats().Log, `Mode":"`+modeValues[c.want])
 
 		r.n.Intent = &node.Intent{Steps: []node.StepSpec{{Interface: "deploy", Step: "deploy"}}}
-		equal(t, name+" in a flow", must(r.RecordBootDevice(t.Context(), r.n, "pxe", false, permit)).BootMode, c.want)
+		equal(t, name+" in a flow", must(r.SetBootDevice(t.Context(), r.n, "pxe", false, permit)).BootMode, c.want)
 	}
 }
 
@@ -211,7 +212,7 @@ func TestOddOverridesAreSetAndReadBack(t *testing.T) {
 	for vendor, fault := range map[string]simredfish.Fault{"supermicro": simredfish.ShowsBootNext, "ami": simredfish.MovedBoot} {
 		r := newRig(t, vendor)
 		r.bmc.SetFault(fault)
-		ok(t, r.SetBootDevice(t.Context(), r.n, "pxe", true, permit))
+		must(r.SetBootDevice(t.Context(), r.n, "pxe", true, permit))
 		device, persistent := r.host.BootDevice()
 		equal(t, vendor, []any{device, persistent}, []any{"pxe", true})
 	}
@@ -223,7 +224,7 @@ func TestADroppedPersistentDeviceFailsWhileItsRequesterWaits(t *testing.T) {
 		r := newRig(t, "hpe", func(c *Config) { c.Pause = defaultPause })
 		r.bmc.SetFault(simredfish.DropsChanges)
 		began := time.Now()
-		says(t, r.SetBootDevice(t.Context(), r.n, "pxe", true, permit), keyReadBack)
+		says(t, bmctest.ErrorOf(r.SetBootDevice(t.Context(), r.n, "pxe", true, permit)), keyReadBack)
 		assert.Less(t, time.Since(began), 70*time.Second)
 	})
 }
@@ -273,7 +274,7 @@ func TestARefusalOfTheMomentCostsNoForm(t *testing.T) {
 	r := newRig(t, "supermicro")
 	r.bmc.SetFault(simredfish.BootNotNow)
 	r.n.Properties = map[string]any{"capabilities": "boot_mode:bios"}
-	says(t, r.SetBootDevice(t.Context(), r.n, "pxe", true, permit), "InvalidOperationForSystemState")
+	says(t, bmctest.ErrorOf(r.SetBootDevice(t.Context(), r.n, "pxe", true, permit)), "InvalidOperationForSystemState")
 	assert.Len(t, r.bmc.Stats().Log, 1)
 }
 
@@ -285,5 +286,5 @@ func TestAModeThatIsGivenUpIsReported(t *testing.T) {
 	require.Error(t, err)
 
 	must(s.run(refusingAs(400, keyMode)))
-	says(t, must(s.RecordBootDevice(t.Context(), s.n, "pxe", false, permit)).Warning, "refused the boot mode Legacy")
+	says(t, must(s.SetBootDevice(t.Context(), s.n, "pxe", false, permit)).Warning, "refused the boot mode Legacy")
 }

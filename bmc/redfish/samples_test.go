@@ -22,6 +22,7 @@ import (
 	"github.com/stmcginnis/gofish/schemas"
 
 	"ferrite/bmc"
+	"ferrite/bmc/bmctest"
 	"ferrite/node"
 )
 
@@ -148,7 +149,9 @@ func refusing(r refusalSample) action {
 }
 
 func booting(device string, persistent bool) action {
-	return func(s *sample) error { return s.SetBootDevice(s.t.Context(), s.n, device, persistent, permit) }
+	return func(s *sample) error {
+		return bmctest.ErrorOf(s.SetBootDevice(s.t.Context(), s.n, device, persistent, permit))
+	}
 }
 
 func switching(a bmc.Action) action {

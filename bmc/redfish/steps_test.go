@@ -243,7 +243,7 @@ func TestHTTPBoot(t *testing.T) {
 		}
 		ok(t, drive.CheckBoot(t.Context(), r.n))
 		ok(t, drive.AttachMedia(t.Context(), r.n, node.MediaCD, "https://h/a.iso", permit))
-		ok(t, r.SetBootDevice(t.Context(), r.n, "uefihttp", false, permit))
+		must(r.SetBootDevice(t.Context(), r.n, "uefihttp", false, permit))
 		equal(t, "URL", r.host.HTTPBoot(), "https://h/a.iso")
 		ok(t, drive.DetachMedia(t.Context(), r.n, nil, permit))
 		equal(t, "URL", r.host.HTTPBoot(), "")

@@ -51,7 +51,7 @@ func TestOddHeadersAreUnderstood(t *testing.T) {
 	r := newRig(t, "hpe", func(c *Config) { c.AuthType = "session" })
 	r.bmc.SetMishaps(func(string, string) simredfish.Mishap { return simredfish.OddHead })
 	equal(t, "reading", poll(r.handle()), off)
-	ok(t, r.SetBootDevice(t.Context(), r.n, "pxe", false, permit))
+	must(r.SetBootDevice(t.Context(), r.n, "pxe", false, permit))
 	ok(t, r.SetPower(t.Context(), r.n, bmc.On, permit))
 }
 

@@ -31,7 +31,7 @@ func BenchmarkJob(b *testing.B) {
 			c, err := Start(b.Context(), cfg)
 			require.NoError(b, err)
 			defer func() { require.NoError(b, c.Shutdown(context.Background())) }()
-			require.NoError(b, c.Seed(b.Context(), size.nodes, func(i int) (string, map[string]any) { return fmt.Sprint("n", i), nil }))
+			require.NoError(b, c.Seed(b.Context(), "ipmi", size.nodes, func(i int) (string, map[string]any) { return fmt.Sprint("n", i), nil }, nil))
 			api := client.New(c.APIURL())
 			defer api.Close()
 			before := cpu()

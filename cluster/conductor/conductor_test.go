@@ -198,9 +198,9 @@ func TestTheClusterKeepsItsIdentity(t *testing.T) { // N2
 
 func TestSeedIsActivated(t *testing.T) {
 	c := start(t, settings(t))
-	err := c.Seed(context.Background(), 100, func(i int) (string, map[string]any) {
+	err := c.Seed(context.Background(), "ipmi", 100, func(i int) (string, map[string]any) {
 		return "n" + string(rune('a'+i%26)) + string(rune('a'+i/26)), map[string]any{"ipmi_address": "127.0.0.1"}
-	})
+	}, nil)
 	testwait.Poll(testTime, func() bool { return c.Activated() >= 100 })
 	if err != nil || c.Activated() != 100 || c.Stats().ByProvision["available"] != 100 {
 		t.Errorf("%v, %d activated, %+v", err, c.Activated(), c.Stats())

@@ -37,7 +37,7 @@ func (c *core) gossip(ctx context.Context, keys [][]byte) (*raftstore.Net, error
 	transport := x.Transport
 	if transport == nil {
 		transport = func(listen string) (cluster.Transport, error) {
-			return cluster.RemoteThrough(x.Cable, listen, c.security())
+			return cluster.Remote(x.Cable, listen, c.security())
 		}
 	}
 	if c.transport, err = transport(x.Remote); err != nil {

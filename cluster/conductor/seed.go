@@ -19,17 +19,8 @@ const seedBatch = 64
 
 // Seed stores count nodes as if they had been enrolled, verified and made available with their power off, many to an
 // entry, and activates them. It is for benches: enrolling 50,000 nodes one by one measures something else.
-func (c *Conductor) Seed(ctx context.Context, count int, info func(i int) (name string, driverInfo map[string]any)) error {
-	return c.SeedAs(ctx, "ipmi", count, info)
-}
-
-// SeedAs is Seed for a hardware type.
-func (c *Conductor) SeedAs(ctx context.Context, driver string, count int, info func(i int) (name string, driverInfo map[string]any)) error {
-	return c.SeedKnown(ctx, driver, count, info, nil)
-}
-
-// SeedKnown is SeedAs for nodes that have learned their machines (I1). With a nil identity, they do that in the background.
-func (c *Conductor) SeedKnown(ctx context.Context, driver string, count int, info func(i int) (string, map[string]any), identity func(i int) node.Identity) error {
+// With a nil identity, the nodes learn their machines in the background (I1).
+func (c *Conductor) Seed(ctx context.Context, driver string, count int, info func(i int) (string, map[string]any), identity func(i int) node.Identity) error {
 	now := time.Now().UTC()
 	h, ok := c.catalog.Types.Find(driver)
 	if !ok {

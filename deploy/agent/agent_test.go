@@ -121,7 +121,7 @@ func TestPinnedCertificate(t *testing.T) {
 			s := serve(t, &c.shows, func(w http.ResponseWriter, r *http.Request) { asked.Add(1); answerSynced(w, r) })
 			agents := New(Defaults())
 			defer agents.Close()
-			_, err := at(t, agents, Address{URL: s.URL, Certificate: c.pin}).Tell(t.Context(), "standby.sync", nil)
+			_, err := at(t, agents, Address{URL: s.URL, Certificate: c.pin}).Tell(t.Context(), "standby.sync", nil, nil)
 			var e *Error
 			if c.good && (err != nil || asked.Load() != 1) {
 				t.Errorf("%v after %d requests, wanted an answer", err, asked.Load())
@@ -163,7 +163,7 @@ func TestOneConnectionForAnAgent(t *testing.T) {
 		defer agents.Close()
 		for _, tok := range []string{"a", "b"} {
 			for range 3 { // each time a new Agent, as callers make them
-				if _, err := at(t, agents, Address{URL: s.URL + "/a/7", Certificate: text(crt), Token: tok}).Tell(t.Context(), "standby.sync", nil); err != nil {
+				if _, err := at(t, agents, Address{URL: s.URL + "/a/7", Certificate: text(crt), Token: tok}).Tell(t.Context(), "standby.sync", nil, nil); err != nil {
 					t.Fatal(err)
 				}
 			}
@@ -239,7 +239,7 @@ func TestNobodyThere(t *testing.T) {
 	s.Close()
 	agents := New(Defaults())
 	defer agents.Close()
-	_, err := at(t, agents, Address{URL: s.URL}).Tell(t.Context(), "standby.power_off", nil)
+	_, err := at(t, agents, Address{URL: s.URL}).Tell(t.Context(), "standby.power_off", nil, nil)
 	var e *Error
 	if !errors.As(err, &e) || e.Kind != Gone || e.Sent {
 		t.Errorf("%v, wanted an agent that is gone and nothing sent", err)
@@ -351,7 +351,7 @@ func TestBadInput(t *testing.T) {
 		{"deploy.get_deploy_steps", map[string]any{"node": nil, "ports": nil, "run": 1}, `"run"`},
 		{"clean.execute_clean_step", map[string]any{"step": func() {}}, "no JSON"},
 	} {
-		if _, err := ag.Tell(t.Context(), c.name, c.params); !Is(err, Invalid) || !strings.Contains(err.Error(), c.want) {
+		if _, err := ag.Tell(t.Context(), c.name, c.params, nil); !Is(err, Invalid) || !strings.Contains(err.Error(), c.want) {
 			t.Errorf("%s: %v, wanted %q", c.name, err, c.want)
 		}
 	}

@@ -106,13 +106,9 @@ func (ag *Agent) status(ctx context.Context, op string) (said Said, kept bool, e
 }
 
 // Tell sends the agent a command, without retries, and returns at once. A synchronous command has ended by then; others still run.
-func (ag *Agent) Tell(ctx context.Context, name string, params map[string]any) (Command, error) {
-	return ag.TellIf(ctx, name, params, nil)
-}
-
-// TellIf is Tell for a command that may take long to send. It calls allowed, which may be nil, before the last byte of a large command.
+// It calls allowed, which may be nil, before the last byte of a large command.
 // If that fails, the agent never gets the whole command, and the error is returned as it is.
-func (ag *Agent) TellIf(ctx context.Context, name string, params map[string]any, allowed func() error) (Command, error) {
+func (ag *Agent) Tell(ctx context.Context, name string, params map[string]any, allowed func() error) (Command, error) {
 	if err := check(name, params); err != nil {
 		return Command{}, &Error{Kind: Invalid, Op: clip(name, 60), Agent: ag.name, Err: err}
 	}

@@ -8,7 +8,7 @@
 //	agents := agent.New(agent.Defaults())
 //	a, err := agents.At(agent.Address{URL: callbackURL, Certificate: pem, Token: token, Version: "11.9.0"}) // as its heartbeat said
 //	said, err := a.Commands(ctx)                                   // its commands since its start, and the start time
-//	c, err := a.Tell(ctx, "clean.execute_clean_step", params)      // answers at once; quick commands have ended by then
+//	c, err := a.Tell(ctx, "clean.execute_clean_step", params, nil) // answers at once; quick commands have ended by then
 //	c, err = a.Wait(ctx, c.ID)                                     // until it has ended
 //
 // The protocol is in test/ironic/agent.md, sections 4, 5 and 7.

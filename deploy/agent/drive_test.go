@@ -51,7 +51,7 @@ func TestALargeCommandIsCompletedOnlyWhileItIsAllowed(t *testing.T) {
 	ag, err := all.At(Address{URL: s.URL, Token: "token"})
 	require.NoError(t, err)
 	for _, verdict := range []error{nil, errors.New("the permit has ended")} {
-		_, err = ag.TellIf(t.Context(), "deploy.execute_deploy_step", map[string]any{"configdrive": drive}, func() error { return verdict })
+		_, err = ag.Tell(t.Context(), "deploy.execute_deploy_step", map[string]any{"configdrive": drive}, func() error { return verdict })
 		require.ErrorIs(t, err, verdict)
 		assert.Equal(t, verdict == nil, <-whole)
 	}

@@ -24,7 +24,7 @@ func TestEarlierArchivesOfLogsDoNotOverflowTheListOfCommands(t *testing.T) {
 	defer agents.Close()
 	a, err := agents.At(Address{URL: s.URL})
 	require.NoError(t, err)
-	c, err := a.Tell(t.Context(), "log.collect_system_logs", nil)
+	c, err := a.Tell(t.Context(), "log.collect_system_logs", nil, nil)
 	require.NoError(t, err)
 	require.Contains(t, string(c.Result), "AAAA")
 	said, err := a.Commands(t.Context())

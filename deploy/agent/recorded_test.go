@@ -106,7 +106,7 @@ func repeat(t *testing.T, ag *Agent, x exchange) error {
 		if err := json.Unmarshal(x.Body, &body); err != nil {
 			t.Fatal(err)
 		}
-		c, err := ag.Tell(t.Context(), body.Name, body.Params)
+		c, err := ag.Tell(t.Context(), body.Name, body.Params, nil)
 		return compare(t, c, err, x.Answer)
 	}
 	path, query, _ := strings.Cut(x.URL, "?")

@@ -41,7 +41,7 @@ func TestAnAgentMustSpeakTheTLSOfTheSettings(t *testing.T) {
 		agents := New(cfg)
 		t.Cleanup(agents.Close)
 
-		_, err := at(t, agents, Address{URL: s.URL, Certificate: text(crt)}).Tell(t.Context(), "standby.sync", nil)
+		_, err := at(t, agents, Address{URL: s.URL, Certificate: text(crt)}).Tell(t.Context(), "standby.sync", nil, nil)
 		assert.Equal(t, row.connects, err == nil, "%+v: %v", row, err)
 	}
 

@@ -120,7 +120,7 @@ func tellUntil(ctx context.Context, a *agent.Agent, p bmc.Permit, end time.Time,
 		if err := allowed(); err != nil {
 			return agent.Command{}, err
 		}
-		said, err := a.TellIf(ctx, name, params, allowed) // a large config drive may take longer than a permit lasts
+		said, err := a.Tell(ctx, name, params, allowed) // a large config drive may take longer than a permit lasts
 		var e *agent.Error
 		if !errors.As(err, &e) || e.Kind != agent.Busy && (e.Kind != agent.Gone || e.Sent) || errors.Is(err, agent.ErrCertificate) || time.Now().After(end) {
 			return said, err

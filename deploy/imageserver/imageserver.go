@@ -143,16 +143,13 @@ func (s *Servers) Authorities(value string) func() (*x509.CertPool, error) {
 	return trust.File(value)
 }
 
-// WithLogin adds the login to those requests for the listed servers that have none of their own.
-func (s *Servers) WithLogin(base *http.Transport) http.RoundTripper { return s.LoggingIn(base) }
-
 // Connections is a transport that keeps connections open.
 type Connections interface {
 	http.RoundTripper
 	CloseIdleConnections()
 }
 
-// LoggingIn is WithLogin for any such transport.
+// LoggingIn adds the login to those requests for the listed servers that have none of their own.
 func (s *Servers) LoggingIn(base Connections) http.RoundTripper {
 	if s == nil || len(s.origins) == 0 {
 		return base

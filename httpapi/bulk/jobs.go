@@ -104,13 +104,8 @@ func (s *Jobs) Body(id string) (string, bool) {
 }
 
 // Create stores a job and starts it; it fills in the job's state. The targets of a large job need several log entries,
-// and only the last one makes the job visible and lets it run.
-func (s *Jobs) Create(ctx context.Context, job *inventory.Job, body string, targets []inventory.JobTarget) error {
-	return s.CreateOnce(ctx, job, body, targets, nil)
-}
-
-// CreateOnce is Create, and stores a receipt in the entry that starts the job (R6).
-func (s *Jobs) CreateOnce(
+// and only the last one makes the job visible and lets it run. That entry also stores the receipt, which may be nil (R6).
+func (s *Jobs) Create(
 	ctx context.Context, job *inventory.Job, body string, targets []inventory.JobTarget, receipt *node.Receipt,
 ) error {
 	for pause := 50 * time.Millisecond; ; pause *= 2 {

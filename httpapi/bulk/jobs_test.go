@@ -33,7 +33,7 @@ func (s interrupted) Commit(ctx context.Context, tx persistence.Tx) (node.Rev, e
 func TestARepeatReplacesAHalfCreatedJob(t *testing.T) {
 	withRig(t, func(t *testing.T, r *rig) {
 		create := func(jobs *Jobs, user string, nodes int) error {
-			return jobs.Create(t.Context(), &inventory.Job{UUID: "job", User: user}, "{}", make([]inventory.JobTarget, nodes))
+			return jobs.Create(t.Context(), &inventory.Job{UUID: "job", User: user}, "{}", make([]inventory.JobTarget, nodes), nil)
 		}
 		dying := NewJobs(interrupted{r.mem, func() error { return persistence.ErrClosed }}, node.Owner{Name: "c2"})
 		require.ErrorIs(t, create(dying, "ada", pageSize+1), persistence.ErrClosed)
@@ -50,7 +50,7 @@ func TestOneOfTwoRacingJobsWithAReceiptStarts(t *testing.T) { // R6
 		withRig(t, func(t *testing.T, r *rig) {
 			create := func(jobs *Jobs, id string) error {
 				targets := make([]inventory.JobTarget, 1)
-				return jobs.CreateOnce(t.Context(), &inventory.Job{UUID: id}, "{}", targets, &node.Receipt{ID: "key"})
+				return jobs.Create(t.Context(), &inventory.Job{UUID: id}, "{}", targets, &node.Receipt{ID: "key"})
 			}
 			overtaken := NewJobs(interrupted{r.mem, func() error { return create(r.Jobs, rival) }}, node.Owner{Name: "c2"})
 

@@ -89,7 +89,7 @@ func (r *rig) create(nodes int, spec inventory.JobSpec) {
 	for i := range targets {
 		targets[i].UUID = fmt.Sprint(i)
 	}
-	require.NoError(r.t, r.Create(r.t.Context(), &inventory.Job{UUID: "job", RequestID: "req", Spec: spec}, "{}", targets))
+	require.NoError(r.t, r.Create(r.t.Context(), &inventory.Job{UUID: "job", RequestID: "req", Spec: spec}, "{}", targets, nil))
 }
 
 func (r *rig) finished() (*inventory.Job, []inventory.JobResult) {

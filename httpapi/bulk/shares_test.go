@@ -18,7 +18,7 @@ import (
 // fill creates jobs of a project until one is refused.
 func (r *rig) fill(project string) (accepted int, refusal error) {
 	for ; ; accepted++ {
-		if err := r.Create(r.t.Context(), &inventory.Job{UUID: uuid.NewString(), Project: project}, "{}", []inventory.JobTarget{{UUID: "n"}}); err != nil {
+		if err := r.Create(r.t.Context(), &inventory.Job{UUID: uuid.NewString(), Project: project}, "{}", []inventory.JobTarget{{UUID: "n"}}, nil); err != nil {
 			return accepted, err
 		}
 	}

@@ -27,7 +27,7 @@ func TestAFailedReadingErasesNoComponent(t *testing.T) {
 	read(1, node.FirmwareInventory{Components: []node.Component{gpu, psu}, Ways: node.WaysKnown})
 	require.Len(t, read(2, node.FirmwareInventory{Missing: "500"}), 2)
 	require.Equal(t, int64(1), x.InventoryReadAt.Unix())
-	require.True(t, x.Inventory.Ways.None())
+	require.Equal(t, node.WaysKnown, x.Inventory.Ways)
 	require.Len(t, read(3, node.FirmwareInventory{}), 2, "a BMC that starts lists nothing")
 	require.Equal(t, []node.Component{staleGPU, psu}, read(4, node.FirmwareInventory{Components: []node.Component{psu}, Off: true}))
 	require.Equal(t, []node.Component{staleGPU, psu}, read(5, node.FirmwareInventory{Components: []node.Component{{Name: "gpu"}, psu}}))

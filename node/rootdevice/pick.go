@@ -23,9 +23,6 @@ func Pick(inventory []any, properties map[string]any, choice string) (disk, hint
 // Smallest chooses the smallest disk that has room. It passes over external disks while a local one has room.
 const Smallest = "smallest"
 
-// IsSmallest reports whether a user's choice is [Smallest].
-func IsSmallest(choice string) bool { return plain(choice) == Smallest }
-
 // ErrNoMatch says that an inventory has no disk for a user's choice.
 var ErrNoMatch = errors.New("no disk matches")
 

@@ -85,8 +85,8 @@ func TestStatesAreTheReferences(t *testing.T) {
 		if got := fmt.Sprintf("%+v", node.StateTable[s]); got != fmt.Sprintf("%+v", want) {
 			t.Errorf("%s:\n got %s\nwant %+v", s, got, want)
 		}
-		if s.Stable() != w.Stable || s.Unstable() != w.Unstable || !node.StateKnown(s) {
-			t.Errorf("%s: wrong Stable, Unstable or StateKnown", s)
+		if s.Unstable() != w.Unstable || !node.StateKnown(s) {
+			t.Errorf("%s: wrong Unstable or StateKnown", s)
 		}
 	}
 	if node.StateKnown("nonsense") {

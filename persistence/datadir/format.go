@@ -19,8 +19,6 @@ import (
 const (
 	// firstFormat is everything that the table of stored things in docs/development/FORMATS.md lists, up to cluster version 2.
 	firstFormat = 1
-	// typedFormat is a folder whose log has cluster version 3.
-	typedFormat = 2
 	// NewestFormat is the newest format that this version opens.
 	NewestFormat = int(clusterversion.Newest) - 1
 )
@@ -60,9 +58,6 @@ func (d Folder) readFormat() int {
 	}
 	return file.Format
 }
-
-// HasVersion4 reports whether the folder's log has reached cluster version 4, which no release before 0.6.0 opens.
-func (d Folder) HasVersion4() bool { return d.readFormat() > typedFormat }
 
 // CheckFormat refuses a folder of a later version with a *NewerFolder. It changes nothing, and precedes every other look into a folder.
 func (d Folder) CheckFormat() error {

@@ -114,8 +114,6 @@ func (l *packedLink) unpack() map[string]any {
 	return link
 }
 
-var _ persistence.PortSearcher = (*Replica)(nil)
-
 // FindPorts implements PortSearcher.
 func (r *Replica) FindPorts(q persistence.PortSearch, fn func(*inventory.Port) bool) {
 	marker := persistence.Record{Key: persistence.Key{Kind: persistence.KindPort}}

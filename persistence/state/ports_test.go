@@ -66,20 +66,18 @@ func TestASearchUnpacksOnlyThePortsThatItFinds(t *testing.T) {
 		ports = append(ports, &inventory.Port{UUID: id, NodeUUID: fmt.Sprint(i % 50), Address: id, LocalLinkConnection: link, Created: 1})
 	}
 	q := persistence.PortSearch{After: ports[7], Wanted: func(p *inventory.Port) bool { return p.NodeUUID == "7" }}
-	search := func(in persistence.Reader) (found []*inventory.Port) {
-		persistence.FindPorts(in, q, func(p *inventory.Port) bool {
+	r := replicaWith(ports...)
+	search := func() (found []*inventory.Port) {
+		r.FindPorts(q, func(p *inventory.Port) bool {
 			found = append(found, p)
 			return len(found) < 2
 		})
 		return found
 	}
 
-	r := replicaWith(ports...)
-	for _, reader := range []persistence.Reader{r, struct{ persistence.Reader }{r}} {
-		require.Equal(t, []*inventory.Port{ports[57], ports[107]}, search(reader))
-		require.Equal(t, []string{"007", "057", "107", "157"}, persistence.PortAddresses(reader, "7"))
-	}
-	require.Less(t, testing.AllocsPerRun(10, func() { search(r) }), 50.0)
+	require.Equal(t, []*inventory.Port{ports[57], ports[107]}, search())
+	require.Equal(t, []string{"007", "057", "107", "157"}, r.PortAddresses("7"))
+	require.Less(t, testing.AllocsPerRun(10, func() { search() }), 50.0)
 }
 
 func TestWhatIsKeptForEachPortKeepsItsSizeClass(t *testing.T) {

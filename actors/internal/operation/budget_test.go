@@ -81,8 +81,8 @@ func (s *stubborn) SetPower(ctx context.Context, _ *node.Node, a bmc.Action, _ b
 	return s.react(ctx, r, true)
 }
 
-func (s *stubborn) SetBootDevice(ctx context.Context, n *node.Node, _ string, _ bool, p bmc.Permit) error {
-	return s.SetPower(ctx, n, bmc.NMI, p)
+func (s *stubborn) SetBootDevice(ctx context.Context, n *node.Node, _ string, _ bool, p bmc.Permit) (*node.Learned, error) {
+	return nil, s.SetPower(ctx, n, bmc.NMI, p)
 }
 
 const permitTime = 10 * time.Second

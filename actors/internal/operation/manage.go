@@ -61,11 +61,8 @@ func (o *Op) setBootDevice(e node.Effect) (node.Done, bool) {
 	}
 	var learned *node.Learned
 	done, finished := o.change(latency.Boot, o.newBudget(d, d.Caps.Finish), func(ctx context.Context, p bmc.Permit) (err error) {
-		if r, ok := d.Boot.(bmc.BootRecorder); ok {
-			learned, err = r.RecordBootDevice(ctx, o.n, e.Device, e.Persist, p)
-			return err
-		}
-		return d.Boot.SetBootDevice(ctx, o.n, e.Device, e.Persist, p)
+		learned, err = d.Boot.SetBootDevice(ctx, o.n, e.Device, e.Persist, p)
+		return err
 	})
 	done.Learned = learned
 	return done, finished

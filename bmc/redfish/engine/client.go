@@ -88,7 +88,7 @@ func (c *Client) url(path string) string {
 
 // failure is the error of an answer with a bad status.
 func (c *Client) failure(x *exchange) *resource.Error {
-	return resource.NewErrorHiding(x.Method, c.url(x.Target), x.in.Status, x.in.Body, c.place.Password, x.secret)
+	return resource.NewError(x.Method, c.url(x.Target), x.in.Status, x.in.Body, c.place.Password, x.secret)
 }
 
 // Request is one request to a BMC.

@@ -41,13 +41,8 @@ var registryID = regexp.MustCompile(`^[A-Za-z]\w*(\.\d+)+\.[A-Z]\w*$`)
 // ordinary are the words of standard messages that people also choose as passwords.
 var ordinary = []string{"password", "account", "access", "user", "login", "session", "service", "admin", "root", "system"}
 
-// NewError reads a failure. A text that contains the secret is withheld whole, because a gap in a sentence would give the word away.
-func NewError(method, url string, status int, body []byte, secret string) *Error {
-	return NewErrorHiding(method, url, status, body, secret)
-}
-
-// NewErrorHiding is NewError for several secrets.
-func NewErrorHiding(method, url string, status int, body []byte, secrets ...string) *Error {
+// NewError reads a failure. A text that contains a secret is withheld whole, because a gap in a sentence would give the word away.
+func NewError(method, url string, status int, body []byte, secrets ...string) *Error {
 	o, err := Parse(body) // proxies answer with HTML
 	e := &Error{Method: method, URL: url, Status: status}
 	hides := func(s string) bool { return containsAny(s, secrets) }

@@ -21,7 +21,7 @@ type Baselines interface {
 }
 
 // NewLookups adds the lookups that the API can make by itself to those of the conductor. baselines may be nil.
-func NewLookups(conductors selector.Lookups, store persistence.Reader, drivers func() node.Drivers, baselines Baselines) selector.Lookups {
+func NewLookups(conductors selector.Lookups, store persistence.Store, drivers func() node.Drivers, baselines Baselines) selector.Lookups {
 	all := selector.Lookups{
 		"mac": func(n *node.Node) []string { return macsOf(store, n) },
 		"bmc": func(n *node.Node) []string {
@@ -38,8 +38,8 @@ func NewLookups(conductors selector.Lookups, store persistence.Reader, drivers f
 }
 
 // macsOf includes the addresses of bonds, because a switch sees those. The store has an index by node.
-func macsOf(store persistence.Reader, n *node.Node) []string {
-	macs := persistence.PortAddresses(store, n.UUID)
+func macsOf(store persistence.Store, n *node.Node) []string {
+	macs := store.PortAddresses(n.UUID)
 	for _, group := range persistence.Of[inventory.Portgroup](store, n.UUID) {
 		if group.Address != "" {
 			macs = append(macs, strings.ToLower(group.Address))

@@ -49,6 +49,7 @@ type Commands interface {
 // Reader reads the local replica.
 type Reader interface {
 	persistence.Reader
+	persistence.DiskReader
 	Node(uuid string) (*node.Node, bool)
 	Nodes(after *node.Node, fn func(*node.Node) bool)
 	Holder(uniq string) (persistence.Key, bool)

@@ -126,7 +126,7 @@ func furtherRules(q instance.Request, network node.Skills) (rules []*policy.Rule
 }
 
 // addHardware gives a machine its disks and network cards. The inventory is read only for what the record lacks.
-func addHardware(m *instance.Machine, store persistence.Reader, q instance.Request) {
+func addHardware(m *instance.Machine, store persistence.DiskReader, q instance.Request) {
 	known := m.KnownDisks()
 	if known == "" || q.SetsNetwork() {
 		if h := persistence.InventoryOf(store, m.UUID, "disks", "interfaces"); h != nil {

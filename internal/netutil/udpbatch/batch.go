@@ -6,7 +6,6 @@ package udpbatch
 import (
 	"net"
 	"net/netip"
-	"sync/atomic"
 	"time"
 )
 
@@ -45,8 +44,7 @@ type Options struct {
 
 // Conn is one UDP socket.
 type Conn struct {
-	local   netip.AddrPort
-	dropped atomic.Uint64
+	local netip.AddrPort
 	sys
 }
 
@@ -58,13 +56,8 @@ func (c *Conn) SetReadDeadline(t time.Time) { c.deadline(t) }
 
 // SendOne sends one datagram; it may run beside Send.
 func (c *Conn) SendOne(m *Msg) {
-	if err := c.sendOne(m); err != nil {
-		c.dropped.Add(1)
-	}
+	_ = c.sendOne(m) // UDP promises no delivery
 }
-
-// Dropped counts datagrams that could not be sent.
-func (c *Conn) Dropped() uint64 { return c.dropped.Load() }
 
 // Close ends the socket; a Recv that waits returns net.ErrClosed.
 func (c *Conn) Close() error { return c.close() }

@@ -188,7 +188,6 @@ func (c *Conn) sendAll(uintptr) {
 			_, _ = unix.Poll([]unix.PollFd{{Fd: int32(fd), Events: unix.POLLOUT}}, full)
 			waited = true
 		default: // the first one cannot be sent: leave it out
-			c.dropped.Add(1)
 			b.off++
 			waited = false
 		}

@@ -51,9 +51,7 @@ func (c *Conn) Recv(b *Batch) (int, error) {
 // Send sends the first n datagrams of b.
 func (c *Conn) Send(b *Batch, n int) error {
 	for i := range n {
-		if _, err := c.udp.WriteToUDPAddrPort(b.Msgs[i].Data(), b.Msgs[i].Peer); err != nil {
-			c.dropped.Add(1)
-		}
+		_, _ = c.udp.WriteToUDPAddrPort(b.Msgs[i].Data(), b.Msgs[i].Peer) // UDP promises no delivery
 	}
 	return nil
 }

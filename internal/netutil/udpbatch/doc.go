@@ -21,5 +21,5 @@
 //
 // # Failure
 //
-// A datagram that cannot be sent (no route, buffer full) is dropped and counted: UDP promises no more.
+// A datagram that cannot be sent (no route, buffer full) is dropped: UDP promises no more.
 package udpbatch

@@ -31,7 +31,7 @@ func drive(label string) string {
 
 func (r *rig) tell(a *agent.Agent, name string, params map[string]any) agent.Command {
 	r.t.Helper()
-	c, err := a.Tell(r.t.Context(), name, params)
+	c, err := a.Tell(r.t.Context(), name, params, nil)
 	if err == nil && !c.Ended() {
 		c, err = a.Wait(r.t.Context(), c.ID)
 	}
@@ -76,7 +76,7 @@ func TestDeploy(t *testing.T) {
 	}
 	r.tell(a, "image.install_bootloader", map[string]any{"root_uuid": "0x00000000", "efi_system_part_uuid": nil, "prep_boot_part_uuid": nil, "target_boot_mode": "uefi"})
 	// The machine can go off before the answer has left it, so the test of the fault StaysOn checks that answer.
-	if _, err := a.Tell(t.Context(), "standby.power_off", nil); err != nil && !agent.Is(err, agent.Gone) {
+	if _, err := a.Tell(t.Context(), "standby.power_off", nil, nil); err != nil && !agent.Is(err, agent.Gone) {
 		t.Fatal(err)
 	}
 	l := r.state(1, Off)
@@ -123,7 +123,7 @@ func TestWrongImagesAndDrives(t *testing.T) {
 		{"/disk.raw", hex.EncodeToString(empty[:]), "abcd", "wanted gzip"},
 	} {
 		info := map[string]any{"id": c.url, "urls": []string{images.URL + c.url}, "os_hash_algo": "sha256", "os_hash_value": c.sum}
-		got, err := a.Tell(t.Context(), "deploy.execute_deploy_step", deployStep("write_image", map[string]any{"image_info": info, "configdrive": c.drive}))
+		got, err := a.Tell(t.Context(), "deploy.execute_deploy_step", deployStep("write_image", map[string]any{"image_info": info, "configdrive": c.drive}), nil)
 		if err == nil {
 			got, err = a.Wait(t.Context(), got.ID)
 		}

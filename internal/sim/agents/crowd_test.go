@@ -74,7 +74,7 @@ func BenchmarkCommand(b *testing.B) {
 	r := newRig(b, 1, nil)
 	a := r.on(0)
 	for b.Loop() {
-		if _, err := a.Tell(b.Context(), "standby.sync", nil); err != nil {
+		if _, err := a.Tell(b.Context(), "standby.sync", nil, nil); err != nil {
 			b.Fatal(err)
 		}
 	}

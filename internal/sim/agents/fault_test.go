@@ -67,7 +67,7 @@ func TestFaults(t *testing.T) {
 			r.tell(a, "standby.sync", nil)
 		},
 		Deaf: func(t *testing.T, r *rig, a *agent.Agent) {
-			c, err := a.Tell(t.Context(), "clean.execute_clean_step", sleepStep(1000))
+			c, err := a.Tell(t.Context(), "clean.execute_clean_step", sleepStep(1000), nil)
 			if err != nil {
 				t.Fatal(err)
 			}
@@ -80,7 +80,7 @@ func TestFaults(t *testing.T) {
 			})
 		},
 		StaysOn: func(t *testing.T, r *rig, a *agent.Agent) {
-			c, err := a.Tell(t.Context(), "standby.power_off", nil)
+			c, err := a.Tell(t.Context(), "standby.power_off", nil, nil)
 			if err != nil || c.Name != "power_off" {
 				t.Fatal(c, err)
 			}
@@ -91,7 +91,7 @@ func TestFaults(t *testing.T) {
 			r.tell(a, "standby.sync", nil)
 		},
 		HangsUp: func(t *testing.T, r *rig, a *agent.Agent) {
-			if _, err := a.Tell(t.Context(), "standby.sync", nil); err == nil {
+			if _, err := a.Tell(t.Context(), "standby.sync", nil, nil); err == nil {
 				t.Error("the first command got an answer")
 			}
 			r.tell(a, "standby.sync", nil)
@@ -100,7 +100,7 @@ func TestFaults(t *testing.T) {
 			}
 		},
 		Busy: func(t *testing.T, r *rig, a *agent.Agent) {
-			if _, err := a.Tell(t.Context(), "standby.sync", nil); !agent.Is(err, agent.Busy) {
+			if _, err := a.Tell(t.Context(), "standby.sync", nil, nil); !agent.Is(err, agent.Busy) {
 				t.Errorf("%v, wanted busy", err)
 			}
 			r.tell(a, "standby.sync", nil)
@@ -113,7 +113,7 @@ func TestFaults(t *testing.T) {
 				}
 				p := sleepStep(0)
 				p["clean_version"] = o.Managers
-				c, err := a.Tell(t.Context(), "clean.execute_clean_step", p)
+				c, err := a.Tell(t.Context(), "clean.execute_clean_step", p, nil)
 				if err == nil {
 					c, err = a.Wait(t.Context(), c.ID)
 				}
@@ -139,7 +139,7 @@ func TestFaults(t *testing.T) {
 		},
 		Image: func(t *testing.T, r *rig, a *agent.Agent) {
 			info := map[string]any{"image_info": map[string]any{"id": "x", "urls": []string{r.api.URL + "/kernel"}, "checksum": "http://x/sums"}}
-			c, err := a.Tell(t.Context(), "deploy.execute_deploy_step", deployStep("write_image", info))
+			c, err := a.Tell(t.Context(), "deploy.execute_deploy_step", deployStep("write_image", info), nil)
 			if err == nil {
 				c, err = a.Wait(t.Context(), c.ID)
 			}
@@ -220,7 +220,7 @@ func (r *rig) abandonWait(id string, taken int) {
 func stepsUntil(t *testing.T, r *rig, a *agent.Agent, come func() bool) {
 	t.Helper()
 	for range 3 {
-		c, err := a.Tell(t.Context(), "clean.execute_clean_step", sleepStep(0))
+		c, err := a.Tell(t.Context(), "clean.execute_clean_step", sleepStep(0), nil)
 		if err == nil {
 			_, err = a.Wait(t.Context(), c.ID)
 		}
@@ -238,7 +238,7 @@ func TestTraps(t *testing.T) {
 		r := newMemoryRig(t, 1, nil)
 		a := r.on(0)
 		// Ten abandoned waits block the agent until the command ends.
-		c, err := a.Tell(t.Context(), "clean.execute_clean_step", sleepStep(1000))
+		c, err := a.Tell(t.Context(), "clean.execute_clean_step", sleepStep(1000), nil)
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -260,7 +260,7 @@ func TestTraps(t *testing.T) {
 			t.Errorf("on the disk is %s", d.Image)
 		}
 		// After finalize_rescue its API is gone, and the machine stays on.
-		if _, err := a.Tell(t.Context(), "rescue.finalize_rescue", map[string]any{"rescue_password": "$5$salt$hash", "hashed": true}); err != nil {
+		if _, err := a.Tell(t.Context(), "rescue.finalize_rescue", map[string]any{"rescue_password": "$5$salt$hash", "hashed": true}, nil); err != nil {
 			t.Error(err)
 		}
 		r.state(0, Rescue)

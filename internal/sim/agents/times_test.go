@@ -37,7 +37,7 @@ func TestARealisticMachineBootsAndErasesSlowly(t *testing.T) {
 
 			params := deployStep(x.step, nil)
 			params["node"] = map[string]any{"driver_internal_info": map[string]any{"agent_enable_ata_secure_erase": x.secure}}
-			_, err := r.on(0).Tell(t.Context(), "clean.execute_clean_step", params)
+			_, err := r.on(0).Tell(t.Context(), "clean.execute_clean_step", params, nil)
 			require.NoError(t, err)
 			time.Sleep(10 * time.Hour)
 

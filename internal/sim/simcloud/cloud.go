@@ -106,9 +106,6 @@ func (c *Cloud) Close() {
 	}
 }
 
-// SetURL sets the address in the catalog and in links, for a cloud that is served by another server or behind a proxy.
-func (c *Cloud) SetURL(url string) { c.locked(func() { c.url = url }) }
-
 // URL returns the address below which all services live.
 func (c *Cloud) URL() string {
 	c.mu.Lock()

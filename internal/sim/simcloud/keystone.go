@@ -58,13 +58,12 @@ type keystone struct {
 	users       map[string]User
 	credentials []*Credential
 	tokens      map[string]*token
-	life        time.Duration
 	policies    Policies
 	listed      []object // entries of the catalog for services outside the cloud
 }
 
 func (c *Cloud) newKeystone() *service {
-	c.keystone = keystone{users: map[string]User{}, tokens: map[string]*token{}, life: time.Hour}
+	c.keystone = keystone{users: map[string]User{}, tokens: map[string]*token{}}
 	c.AddUser(User{Name: ServiceUser, Project: ServiceProject, Roles: []string{"admin", "service"}})
 	c.AddUser(User{Name: "nova", Project: ServiceProject, Roles: []string{"admin", "service"}})
 	c.AddUser(User{Name: "admin", Project: "admin", Roles: []string{"admin"}})
@@ -108,26 +107,12 @@ func (c *Cloud) Token(user string) string {
 	return c.keystone.add(&token{user: u})
 }
 
-// SetTokenLife sets how long new tokens are valid. The default is an hour.
-func (c *Cloud) SetTokenLife(d time.Duration) { c.locked(func() { c.keystone.life = d }) }
-
-// Revoke ends all tokens of a user.
-func (c *Cloud) Revoke(user string) {
-	c.mu.Lock()
-	defer c.mu.Unlock()
-	for id, t := range c.keystone.tokens {
-		if t.user.Name == user {
-			delete(c.keystone.tokens, id)
-		}
-	}
-}
-
 // TokenPrefix begins every token, so that a test can search logs for any of them.
 const TokenPrefix = "gAAAAA"
 
 func (k *keystone) add(t *token) string {
 	t.issued = time.Now().UTC().Truncate(time.Second)
-	t.expires, t.policies = t.issued.Add(k.life), &k.policies
+	t.expires, t.policies = t.issued.Add(time.Hour), &k.policies
 	if cr := t.credential; cr != nil && !cr.Expires.IsZero() && cr.Expires.Before(t.expires) {
 		t.expires = cr.Expires.UTC()
 	}

@@ -5,7 +5,6 @@ package stake
 
 import (
 	"slices"
-	"time"
 
 	"ferrite/node"
 )
@@ -20,7 +19,6 @@ type Sighting struct {
 	Ports   []string     // the MAC addresses that identify the node
 	Holders []*node.Node // other nodes that have a value of this machine, or of the node's own
 	Drivers node.Drivers
-	Now     time.Time // no rule reads it, but package protection exports it
 }
 
 // Reason says why another board is taken for a repair. It completes a sentence for the node's history.

@@ -103,7 +103,7 @@ func checkRecord(n *node.Node) error {
 	_, kept := n.KeptBMCTask()
 	guardShows := n.Maintenance && n.InternalInfo()["unfinished_bmc_task"] != nil
 	switch {
-	case n.ProvisionState.Stable() && n.TargetProvisionState != "":
+	case n.ProvisionState.Row().Stable && n.TargetProvisionState != "":
 		return fmt.Errorf("record: the node rests in %q with target %q", n.ProvisionState, n.TargetProvisionState)
 	case n.HasHold(node.HoldGuard) && !n.Guard.HasTask():
 		return errors.New("G3: the guard's hold has outlived its task")

@@ -14,6 +14,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"ferrite/bmc"
+	"ferrite/bmc/bmctest"
 	"ferrite/bmc/ipmi"
 	"ferrite/cmd/ferrite/internal/try/readonly"
 	"ferrite/internal/sim"
@@ -65,7 +66,7 @@ func TestTheFilterStopsEveryChangeOfTheDrivers(t *testing.T) {
 			changes := map[string]error{
 				"off":       s.Power.SetPower(ctx, n, bmc.Off, p),
 				"reset":     s.Power.SetPower(ctx, n, bmc.Reset, p),
-				"boot":      s.Boot.SetBootDevice(ctx, n, "pxe", false, p),
+				"boot":      bmctest.ErrorOf(s.Boot.SetBootDevice(ctx, n, "pxe", false, p)),
 				"clear log": s.Events.ClearEvents(ctx, n, p),
 				"restart":   s.Restarter.ResetBMC(ctx, n, true, p),
 				"light":     s.Light.Identify(ctx, n, -1, p),
