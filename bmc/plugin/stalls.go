@@ -20,8 +20,8 @@ const (
 )
 
 // stalls keeps a bad device from using up the program that all devices share. A stall is a call that ends the process,
-// fails slowly, or may have tried a wrong password. After one, the device's calls wait, so that the others catch up. After
-// a second, they fail unasked during a rest. If the device answers for its other machines, only the one machine rests.
+// fails slowly, or may have tried a wrong password. Each one begins a rest, and stallState says what becomes of the calls
+// meanwhile. If the device answers for its other machines, only the one machine rests.
 type stalls struct {
 	mu         sync.Mutex   // guards below
 	of         table[stall] // by device, and by machine
@@ -41,6 +41,35 @@ type stall struct {
 	machine   key
 	successes uint64 // of the program until then
 	blamed    bool   // the program has said so, or has worked for others between two stalls
+}
+
+// stallState says what becomes of the calls for a device or a machine during its rest. Afterwards they are made in every state.
+// An answer that is no stall leads back to working, unless it is "unsupported".
+type stallState int
+
+const (
+	// working has no rest. A stall makes it stalledOnce.
+	working stallState = iota
+	// stalledOnce has calls that wait, so that the others catch up. A second stall makes it atFault or, if nothing blames it, suspected.
+	stalledOnce
+	// suspected has ended the process each time, but the program may be broken for all devices. The power sync does not ask and does not
+	// count that against the node, while operations still try. It is atFault after a stall that is blamed.
+	suspected
+	// atFault has calls that all fail unasked, and count against the node. Further stalls lengthen the rest for the power sync.
+	atFault
+)
+
+func (s stall) state() stallState {
+	switch {
+	case s.times == 0:
+		return working
+	case s.times == 1:
+		return stalledOnce
+	case s.blamed:
+		return atFault
+	default:
+		return suspected
+	}
 }
 
 // restEnd doubles the rest only for the power sync. An operation must reach the device within its minute of retries.
@@ -63,20 +92,21 @@ func (all *stalls) admit(q request) (time.Duration, *bmc.Error) {
 
 	for _, s := range []stall{device, own} {
 		until := s.restEnd(q)
-		switch left := time.Until(until); {
+		left, state := time.Until(until), s.state()
+		switch {
 		case left <= 0:
-		case s.times == 1:
+		case state == stalledOnce:
 			return left, nil
-		case s.blamed || q.isPoll:
+		case state == atFault, state == suspected && q.isPoll:
 			e := s.cause
 			e.Err = fmt.Errorf("%w. It is tried again after %s", e.Err, clockTime(until))
-			e.Unasked = !s.blamed
+			e.Unasked = state == suspected
 			return 0, &e
 		}
 	}
 
 	switch {
-	case !device.fatal && !own.fatal:
+	case !device.fatal && !own.fatal: // it is not known to end the process, so it needs no trial
 	case all.trial == nil:
 		all.trial, all.trialBegan = q.machine, time.Now()
 	case device.blamed, own.blamed, time.Since(all.trialBegan) < longTrial:
@@ -89,7 +119,7 @@ func (all *stalls) admit(q request) (time.Duration, *bmc.Error) {
 func (all *stalls) has(m *machine) bool {
 	all.mu.Lock()
 	defer all.mu.Unlock()
-	return all.of[m.deviceKey()].times+all.of[m.machineKey()].times > 0
+	return all.of[m.deviceKey()].state() != working || all.of[m.machineKey()].state() != working
 }
 
 func (all *stalls) release(m *machine) {
@@ -118,8 +148,8 @@ func (all *stalls) add(m *machine, s stall) (blamed bool) {
 	s.machine = m.machineKey()
 	device, own := all.of[m.deviceKey()], all.of[s.machine]
 
-	neighboursAnswer := device.times == 0 && own.times > 0
-	noNeighbourTried := device.times == 1 && device.machine == s.machine
+	neighboursAnswer := device.state() == working && own.state() != working
+	noNeighbourTried := device.state() == stalledOnce && device.machine == s.machine
 	if !neighboursAnswer && !noNeighbourTried {
 		blamed = all.extend(m.deviceKey(), s)
 	}
@@ -128,7 +158,7 @@ func (all *stalls) add(m *machine, s stall) (blamed bool) {
 
 func (all *stalls) extend(k key, s stall) (blamed bool) {
 	last := all.of[k]
-	othersWork := last.times > 0 && all.successes > last.successes
+	othersWork := last.state() != working && all.successes > last.successes
 	s.blamed = !s.fatal || othersWork || last.blamed
 	s.times = last.times + 1
 	s.successes = all.successes

@@ -44,36 +44,94 @@ type subnet struct {
 	shaky  map[string]time.Time // by node: when it has recently failed for a peer that could read it
 }
 
-// suspect is a node of this conductor whose last reading has failed.
-type suspect struct {
-	since   time.Time // of its first failure
-	judged  time.Time // zero = not yet
-	cause   health.Contact
-	due     bool
-	excused bool
-	dead    bool // nobody could read this very BMC, so no sample excuses it
+// subnetState says how sure it is that this conductor has lost a subnet. A proof is a comparison that has missed one of its BMCs.
+//
+// Proofs in a row lead down the list. A comparison without one leads back to reachable. If that comparison is unclear, because no
+// peer has tried the witnesses, or they are dead while this conductor stands aside, a lost subnet is presumedLost for up to proofLasts.
+type subnetState int
+
+const (
+	// reachable has no proof against it. The first one makes it presumedLost or, if it has shaky BMCs, doubted.
+	reachable subnetState = iota
+	// doubted has proofs that may be chance, because it has shaky BMCs. It is not lost until it has certainProofs, or a proof
+	// comes after those BMCs are forgotten.
+	doubted
+	// presumedLost excuses new failures, but its nodes are no reason yet to step aside. It is confirmedLost once the same BMC is
+	// missed again. A proof with another BMC begins the count anew, here and below.
+	presumedLost
+	// confirmedLost has confirmingProofs, so its excused nodes count in the verdict. With certainProofs it is certainlyLost.
+	confirmedLost
+	// certainlyLost is compared less often, and its witness is no longer taken for shaky.
+	certainlyLost
+)
+
+// How many comparisons in a row must miss the same BMC.
+const (
+	confirmingProofs = 2
+	certainProofs    = 4
+)
+
+func (u *subnet) state() subnetState {
+	switch {
+	case u.proofs >= certainProofs:
+		return certainlyLost
+	case u.proven.IsZero() && u.proofs == 0:
+		return reachable
+	case u.proven.IsZero():
+		return doubted
+	case u.proofs >= confirmingProofs:
+		return confirmedLost
+	default:
+		return presumedLost
+	}
 }
 
-func (u *subnet) lost() bool { return !u.proven.IsZero() }
+func (u *subnet) lost() bool { return u.state() >= presumedLost }
 
-func (u *subnet) certain() bool { return u.proofs > 3 }
-
+// lossy reports whether the subnet was lost again and again, whatever its state is now. That ends as the losses pass lapseLasts.
 func (u *subnet) lossy() bool { return len(u.lapses) >= lossyLapses+len(u.shaky) }
 
+// troubled reports whether a failure that nobody has compared may well be this conductor's fault.
 func (u *subnet) troubled() bool { return u.lost() || u.lossy() }
 
+// suspect is a node of this conductor whose last reading has failed. It is forgotten when it answers or leaves.
+type suspect struct {
+	state  suspectState
+	since  time.Time // of its first failure
+	judged time.Time // when a trial has set its state; zero while it is unjudged
+	cause  health.Contact
+	due    bool // it takes part in the next trial
+}
+
+// suspectState says whether the failures of a suspect count against its node. A trial that reads the BMC itself may lead to any state
+// but unjudged. That one returns when the subnet is lost or found again, except from deadForAll on a lossy link.
+type suspectState int
+
+const (
+	// unjudged waits for a trial. Its last retry is excused, and in a troubled subnet all are.
+	unjudged suspectState = iota
+	// excused has failures that do not count. A unanimous sample against it makes it counted, unless the subnet is troubled.
+	excused
+	// counted has failures that count. A unanimous sample for it makes it excused.
+	counted
+	// deadForAll could be read by nobody, so its failures count, and no sample of other BMCs changes that.
+	deadForAll
+)
+
 // misses reports whether a suspect is excused by a fault of this conductor.
-func (u *subnet) misses(uuid string) bool { return u.suspects[uuid].excused && u.shaky[uuid].IsZero() }
+func (u *subnet) misses(uuid string) bool {
+	return u.suspects[uuid].state == excused && u.shaky[uuid].IsZero()
+}
 
 // missesForSure adds that the proof was repeated.
-func (u *subnet) missesForSure(uuid string) bool { return u.misses(uuid) && u.lost() && u.proofs > 1 }
+func (u *subnet) missesForSure(uuid string) bool { return u.misses(uuid) && u.state() >= confirmedLost }
 
 // pause returns the time from one comparison to the next.
 func (u *subnet) pause() time.Duration {
 	switch {
 	case len(u.witnesses) == 0:
 		return 0
-	case u.certain():
+	case u.state() == certainlyLost:
 		return provenPause
 	default:
 		return witnessPause
@@ -93,11 +151,11 @@ func (l ledger) excused(now time.Time, uuid, name string, last, stays bool) bool
 
 	s := u.suspects[uuid]
 	s.due = now.Sub(s.judged) >= suspectPause
-	if s.judged.IsZero() {
+	if s.state == unjudged {
 		return last || u.troubled()
 	}
 	stranded := stays && u.missesForSure(uuid) && now.Sub(s.since) >= excuseLasts
-	return s.excused && !stranded
+	return s.state == excused && !stranded
 }
 
 // prune forgets the nodes that have answered or left. A conductor that stands aside keeps the witnesses of subnets that
@@ -114,7 +172,7 @@ func (l ledger) prune(now time.Time, failure func(uuid string) health.Contact, a
 		maps.DeleteFunc(u.lapses, old)
 		maps.DeleteFunc(u.shaky, old)
 
-		if !aside && !u.lost() && u.proofs == 0 {
+		if !aside && u.state() == reachable {
 			u.witnesses = nil
 		}
 		if len(u.suspects)+len(u.witnesses)+len(u.lapses)+len(u.shaky) == 0 {

@@ -74,7 +74,7 @@ func (t trial) record(now time.Time, c comparison, aside bool) {
 
 	if wasLost != t.lost() { // what was known of the others is outdated
 		for _, s := range t.suspects {
-			if !s.dead || !t.lossy() { // a lossy link changes all the time
+			if s.state != deadForAll || !t.lossy() { // a lossy link changes all the time
 				*s = suspect{since: s.since, cause: s.cause, due: true}
 			}
 		}
@@ -98,7 +98,8 @@ func (t trial) judgeSubnet(now time.Time, c comparison, aside bool) {
 
 func (u *subnet) prove(now time.Time, c comparison, witnesses []string) {
 	first := witnesses[0]
-	if !u.lost() {
+	wasLost := u.lost()
+	if !wasLost {
 		u.lapses[first] = now
 	}
 	if !slices.Contains(u.witnesses, first) { // BMCs that start one after another may each be missed once
@@ -107,10 +108,11 @@ func (u *subnet) prove(now time.Time, c comparison, witnesses []string) {
 	u.witnesses = witnesses
 	u.cause = c.here[first].Contact
 	u.proofs++
-	if u.certain() {
+	certain := u.state() == certainlyLost
+	if certain {
 		delete(u.shaky, first)
 	}
-	if u.lost() || u.certain() || len(u.shaky) == 0 { // among shaky BMCs, a few proofs may be chance
+	if wasLost || certain || len(u.shaky) == 0 { // among shaky BMCs, a few proofs may be chance
 		u.proven = now
 	}
 
@@ -138,6 +140,18 @@ func (t trial) excuses(f finding) bool {
 	}
 }
 
+// stateAfter returns the state of a suspect whose own BMC has a finding.
+func (t trial) stateAfter(f finding) suspectState {
+	switch {
+	case f == dead:
+		return deadForAll
+	case t.excuses(f):
+		return excused
+	default:
+		return counted
+	}
+}
+
 // judgeSuspects lets the sample stand for the other suspects with the same cause, if it is unanimous.
 func (t trial) judgeSuspects(now time.Time, c comparison) {
 	speaksFor, speaksAgainst := map[health.Contact]bool{}, map[health.Contact]bool{}
@@ -159,12 +173,13 @@ func (t trial) judgeSuspects(now time.Time, c comparison) {
 		unanimous := speaksFor[s.cause] != speaksAgainst[s.cause]
 		switch {
 		case slices.Contains(t.asked, uuid):
-			s.excused = t.excuses(c.of(uuid))
-			s.dead = c.of(uuid) == dead
-		case unanimous && speaksFor[s.cause] && !s.dead:
-			s.excused = true
+			s.state = t.stateAfter(c.of(uuid))
+		case unanimous && speaksFor[s.cause] && s.state != deadForAll:
+			s.state = excused
 		case unanimous && speaksAgainst[s.cause] && !t.troubled():
-			s.excused = false
+			if s.state != deadForAll {
+				s.state = counted
+			}
 		default: // the sample says nothing about it, so it waits for the next one
 			continue
 		}
