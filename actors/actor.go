@@ -285,7 +285,7 @@ func (a *nodeActor) request(c actor.Context, q *call) {
 		a.thing(c, q, m)
 		return
 	}
-	if a.requests.reading != nil && !node.MannerOf(q.msg).Free {
+	if a.requests.reading != nil && !node.HandlingOf(q.msg).Free {
 		a.wait(c, q, node.Decision{}, a.busyReading())
 		return
 	}

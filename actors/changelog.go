@@ -29,7 +29,7 @@ func (a *nodeActor) logSkippedWork(before, after *node.Node) {
 			a.f.cfg.Logger.Info("a power state is only recorded: switch the machine by hand", "node", a.uuid, "name", after.Name, "power_state", after.PowerState)
 		}
 	}
-	if text := node.Untouched(before, after); text != "" {
+	if text := node.SkippedDiskWork(before, after); text != "" {
 		a.f.cfg.Logger.Info(text, "node", a.uuid, "name", after.Name, "provision_state", after.ProvisionState)
 	}
 }

@@ -19,7 +19,7 @@ func (a *nodeActor) thing(c actor.Context, q *call, m inventory.Belongs) {
 		q.answer(nil, errNotFound(m, a.uuid))
 		return
 	}
-	if a.requests.reading != nil && !node.MannerOf(m).Free {
+	if a.requests.reading != nil && !node.HandlingOf(m).Free {
 		a.wait(c, q, node.Decision{}, a.busyReading())
 		return
 	}

@@ -22,7 +22,7 @@ func isLocked(err error) bool {
 // wait parks a request that met the lock, for the lock retry time in all; after that it is refused with err and with
 // the notices of d (S8).
 func (a *nodeActor) wait(c actor.Context, q *call, d node.Decision, err error) {
-	retry := max(a.f.live.Load().LockRetry, node.MannerOf(q.msg).Waits)
+	retry := max(a.f.live.Load().LockRetry, node.HandlingOf(q.msg).Waits)
 	if q.cleanedUp {
 		retry = max(retry, deletionWait)
 	}

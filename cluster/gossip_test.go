@@ -480,7 +480,7 @@ func TestAllHearWhatOneOfSixtyKeeps(t *testing.T) {
 		if err := m.Update(func(x *Member) { x.Cordoned, x.Kept = false, "" }); err != nil {
 			s.t.Fatal(err)
 		}
-		s.until("none has a letter", heard, func() bool {
+		s.until("none has an overflow", heard, func() bool {
 			for _, other := range s.at {
 				if len((*delegate)(other).LocalState(false)) > 0 {
 					return false

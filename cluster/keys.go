@@ -143,7 +143,7 @@ func (d *door) NotifyAlive(n *memberlist.Node) error {
 	}
 	x, err := decode(n.Meta, n.Name)
 	if err != nil || x.Keys == "" || slices.Contains(strings.Split(x.Keys, ","), mine) {
-		return nil //nolint:nilerr // saw tells of words that nobody understands
+		return nil //nolint:nilerr // saw tells of metadata that nobody understands
 	}
 	who := n.Name + " " + x.Keys
 	m.mu.Lock()

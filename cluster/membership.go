@@ -50,7 +50,7 @@ type Membership struct {
 	view    atomic.Pointer[View]
 	changes chan struct{} // holds 1
 	taken   chan string   // holds 1
-	ask     chan struct{} // holds 1: some letter is missing
+	ask     chan struct{} // holds 1: some overflow is missing
 	left    chan string   // holds mostLeft: gossip addresses of members that are expected back
 	done    chan struct{}
 	wg      sync.WaitGroup
@@ -59,15 +59,15 @@ type Membership struct {
 
 	contacted chan struct{} // see Contacted; only rejoin closes it
 
-	mu      sync.Mutex         // guards below; may be taken under memberlist's own lock, never the other way round
-	seen    map[string]words   // by name, this one included
-	missed  map[string]*missed // by name; none of them is in seen
-	closed  bool
-	seq     uint64
-	self    Member
-	meta    []byte
-	letter  string                     // name of this one's own letter, "" = it has none
-	letters map[string]json.RawMessage // by name, of all members
+	mu        sync.Mutex          // guards below; may be taken under memberlist's own lock, never the other way round
+	seen      map[string]metadata // by name, this one included
+	missed    map[string]*missed  // by name; none of them is in seen
+	closed    bool
+	seq       uint64
+	self      Member
+	meta      []byte
+	overflow  string                     // name of this one's own overflow, "" = it has none
+	overflows map[string]json.RawMessage // by name, of all members
 
 	refused string // the member whose rejection was logged last
 }
@@ -88,7 +88,7 @@ func Join(cfg Config) (*Membership, error) {
 	}
 	m := &Membership{
 		cfg: cfg, changes: make(chan struct{}, 1), taken: make(chan string, 1), ask: make(chan struct{}, 1), done: make(chan struct{}),
-		left: make(chan string, mostLeft), seen: map[string]words{}, letters: map[string]json.RawMessage{}, contacted: make(chan struct{}), self: cfg.Member,
+		left: make(chan string, mostLeft), seen: map[string]metadata{}, overflows: map[string]json.RawMessage{}, contacted: make(chan struct{}), self: cfg.Member,
 		profile: p, missed: map[string]*missed{},
 	}
 	m.view.Store(NewView(0, nil))
@@ -112,7 +112,7 @@ func Join(cfg Config) (*Membership, error) {
 	c.Label = cfg.Label
 	c.DeadNodeReclaimTime = time.Nanosecond // a conductor that died may come back at another address at once
 	c.Delegate, c.Events, c.Alive = (*delegate)(m), (*events)(m), (*door)(m)
-	c.DelegateProtocolMax = letters
+	c.DelegateProtocolMax = delegateVersion
 	c.LogOutput, c.Logger = nil, log.New(&lines{log: cfg.Logger, keys: func() string { return m.Self().Keys }}, "", 0)
 	if cfg.Through != nil {
 		if c.Transport, err = cfg.Through(host, port); err != nil {
@@ -190,7 +190,7 @@ func (m *Membership) Update(change func(*Member)) error {
 
 // say sets this member's metadata. The caller holds mu.
 func (m *Membership) say(self Member) error {
-	meta, letter, err := encode(self)
+	meta, overflow, err := encode(self)
 	if err != nil {
 		return err
 	}
@@ -198,10 +198,10 @@ func (m *Membership) say(self Member) error {
 	if err != nil {
 		return err
 	}
-	if letter != nil {
-		m.letters[short.Letter] = letter
+	if overflow != nil {
+		m.overflows[short.Overflow] = overflow
 	}
-	m.self, m.meta, m.letter = self, meta, short.Letter
+	m.self, m.meta, m.overflow = self, meta, short.Overflow
 	return nil
 }
 
@@ -240,7 +240,7 @@ func (m *Membership) Close() error {
 
 // saw stores a member's metadata; there = false removes the member.
 func (m *Membership) saw(n *memberlist.Node, there bool) {
-	var x words
+	var x metadata
 	if there {
 		var err error
 		if x, err = decode(n.Meta, n.Name); err != nil {
@@ -260,7 +260,7 @@ func (m *Membership) saw(n *memberlist.Node, there bool) {
 	} else {
 		last, known := m.seen[n.Name]
 		if known {
-			m.miss(&missed{Member: last.with(m.letters[last.Letter]), inView: true})
+			m.miss(&missed{Member: last.with(m.overflows[last.Overflow]), inView: true})
 		}
 		if last.Draining && n.Name != m.self.Name {
 			m.expectBack(last.Gossip)
@@ -276,7 +276,7 @@ func (m *Membership) publish() {
 	m.seq++
 	all := make([]Member, 0, len(m.seen))
 	for _, x := range m.seen {
-		all = append(all, x.with(m.letters[x.Letter]))
+		all = append(all, x.with(m.overflows[x.Overflow]))
 	}
 	for _, x := range m.missed {
 		if x.inView {

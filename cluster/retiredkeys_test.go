@@ -12,5 +12,5 @@ import (
 func TestKeysThatOnlyEarlierReleasesSendMeanNothing(t *testing.T) {
 	got, err := decode([]byte(`{"n":"c1","s":"1a","t":"2b","w":"3c"}`), "c1")
 	require.NoError(t, err)
-	require.Equal(t, words{Member: Member{Name: "c1"}}, got)
+	require.Equal(t, metadata{Member: Member{Name: "c1"}}, got)
 }

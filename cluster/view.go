@@ -43,7 +43,7 @@ type Member struct {
 	Marks      uint8  `json:"mk,omitempty"` // which kinds of settings it applies
 	NoRamdisk  bool   `json:"nr,omitempty"` // its settings name no ramdisk, so it refuses work that needs the agent (F5); 0.9.0 never says so
 	Outdated   bool   `json:"-"`            // it runs a release before the previous one; observed, not self-reported
-	Incomplete bool   `json:"-"`            // its letter has not arrived, so the fields that may wait there are unknown
+	Incomplete bool   `json:"-"`            // its overflow has not arrived, so the fields that may wait there are unknown
 }
 
 // View is what one member saw at one moment. It never changes.

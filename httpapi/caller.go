@@ -48,7 +48,7 @@ func (r *request) requester() node.Requester {
 func (r *request) do(nodeUUID string, m node.Msg) (any, error) {
 	r.node = nodeUUID
 	r.validator.once = true
-	r.tell(node.MannerOf(m).Told...)
+	r.tell(node.HandlingOf(m).Told...)
 
 	ctx, _ := r.job.decorate(node.Meta{})
 	return r.caller().Send(ctx, nodeUUID, m)

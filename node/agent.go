@@ -30,9 +30,9 @@ type (
 func (Lookup) MsgName() string    { return "Lookup" }
 func (Heartbeat) MsgName() string { return "Heartbeat" }
 
-// Manner marks the request as lock-free: agents never wait for the node lock.
-func (Lookup) Manner() Manner    { return Manner{Free: true, Told: []any{"action", "lookup"}} }
-func (Heartbeat) Manner() Manner { return Manner{Free: true, Told: []any{"action", "heartbeat"}} }
+// Handling marks the request as lock-free: agents never wait for the node lock.
+func (Lookup) Handling() Handling    { return Handling{Free: true, Told: []any{"action", "lookup"}} }
+func (Heartbeat) Handling() Handling { return Handling{Free: true, Told: []any{"action", "heartbeat"}} }
 
 // Keys of driver_internal_info about the agent, as in Ironic.
 const (

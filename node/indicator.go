@@ -27,12 +27,12 @@ type (
 func (SetIndicator) MsgName() string  { return "SetIndicator" }
 func (GetIndicators) MsgName() string { return "GetIndicators" }
 
-// Manner says how the message is treated.
-func (m SetIndicator) Manner() Manner { return told(VerbIndicator, "state", m.State) }
+// Handling says how the message is treated.
+func (m SetIndicator) Handling() Handling { return told(VerbIndicator, "state", m.State) }
 
-// Manner says how the message is treated.
-func (m GetIndicators) Manner() Manner {
-	return Manner{Reads: true, Told: []any{"action", m.MsgName()}}
+// Handling says how the message is treated.
+func (m GetIndicators) Handling() Handling {
+	return Handling{Reads: true, Told: []any{"action", m.MsgName()}}
 }
 
 // RecordedIndicator returns the state last set for an LED of a node whose driver has no machine, or "".

@@ -33,8 +33,8 @@ type ContinueInspection struct {
 // MsgName names the message.
 func (ContinueInspection) MsgName() string { return "ContinueInspection" }
 
-// Manner says how it is treated.
-func (ContinueInspection) Manner() Manner { return told("continue inspection") }
+// Handling says how it is treated.
+func (ContinueInspection) Handling() Handling { return told("continue inspection") }
 
 // Findings are the changes that hooks and inspection rules derive from an Inspection. They are committed together, except that very many ports go first.
 type Findings struct {

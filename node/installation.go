@@ -191,8 +191,8 @@ type InstallerWithheld struct{}
 // MsgName names the message.
 func (InstallerSign) MsgName() string { return "InstallerSign" }
 
-// Manner says how it is treated.
-func (InstallerSign) Manner() Manner { return Manner{Free: true} }
+// Handling says how it is treated.
+func (InstallerSign) Handling() Handling { return Handling{Free: true} }
 
 // LastSign says what was last seen of the installation.
 func (in Installation) LastSign() string {

@@ -11,8 +11,8 @@ import (
 // Msg is what an actor receives: a request (imperative) or an outcome (past). MsgName names it in errors and logs.
 type Msg interface{ MsgName() string }
 
-// Manner says how a request is treated on its way to its node.
-type Manner struct {
+// Handling says how a request is treated on its way to its node.
+type Handling struct {
 	Reads bool  // read-only, so it may be retried when its response was lost
 	Free  bool  // it needs no lock: it cannot conflict with a running operation
 	Told  []any // keys and values for the audit line: API terms only, no user-supplied values
@@ -20,12 +20,12 @@ type Manner struct {
 	Waits time.Duration // for the lock, if that is longer than the lock retry time
 }
 
-// MannerOf returns m's Manner. By default a message changes the node, needs the lock and is audited under its name.
-func MannerOf(m Msg) Manner {
-	if x, ok := m.(interface{ Manner() Manner }); ok {
-		return x.Manner()
+// HandlingOf returns m's Handling. By default a message changes the node, needs the lock and is audited under its name.
+func HandlingOf(m Msg) Handling {
+	if x, ok := m.(interface{ Handling() Handling }); ok {
+		return x.Handling()
 	}
-	return Manner{Told: []any{"action", m.MsgName()}}
+	return Handling{Told: []any{"action", m.MsgName()}}
 }
 
 // Meta identifies the caller, for the audit line, history and callbacks.

@@ -37,8 +37,8 @@ type (
 // MsgName names the message.
 func (Passthru) MsgName() string { return "Passthru" }
 
-// Manner says how the message is treated.
-func (m Passthru) Manner() Manner { return told(m.Method) }
+// Handling says how the message is treated.
+func (m Passthru) Handling() Handling { return told(m.Method) }
 
 // PassthruMethod finds a method by its name.
 func (k Skills) PassthruMethod(name string) (PassthruMethod, bool) {

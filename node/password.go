@@ -23,8 +23,8 @@ type SetBMCPassword struct {
 // MsgName names the message.
 func (SetBMCPassword) MsgName() string { return "SetBMCPassword" }
 
-// Manner says how it is treated.
-func (SetBMCPassword) Manner() Manner { return told(VerbPassword) }
+// Handling says how it is treated.
+func (SetBMCPassword) Handling() Handling { return told(VerbPassword) }
 
 // ProvePassword stands for a reading of the power sync while Node.TriesKeptPassword holds.
 type ProvePassword struct{}

@@ -49,8 +49,8 @@ type BootProgress struct {
 // MsgName names the message.
 func (BootProgress) MsgName() string { return "BootProgress" }
 
-// Manner says how it is treated.
-func (BootProgress) Manner() Manner { return Manner{Free: true} }
+// Handling says how it is treated.
+func (BootProgress) Handling() Handling { return Handling{Free: true} }
 
 // Awaits reports whether a boot stage is new. Each counts once a boot, so a machine in a boot loop cannot extend its deadline.
 func (n *Node) Awaits(stage BootStage) bool {

@@ -77,4 +77,4 @@ type (
 func (RefreshHardware) MsgName() string { return "RefreshHardware" }
 func (RecordHardware) MsgName() string  { return "RecordHardware" }
 
-func (RecordHardware) Manner() Manner { return told("refresh hardware") }
+func (RecordHardware) Handling() Handling { return told("refresh hardware") }

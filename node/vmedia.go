@@ -53,10 +53,12 @@ func (AttachMedia) MsgName() string { return "AttachMedia" }
 func (DetachMedia) MsgName() string { return "DetachMedia" }
 func (GetMedia) MsgName() string    { return "GetMedia" }
 
-// Manner says how the message is treated.
-func (m AttachMedia) Manner() Manner { return told(VerbAttachMedia, "device", m.Device) }
-func (DetachMedia) Manner() Manner   { return told(VerbDetachMedia) }
-func (m GetMedia) Manner() Manner    { return Manner{Reads: true, Told: []any{"action", m.MsgName()}} }
+// Handling says how the message is treated.
+func (m AttachMedia) Handling() Handling { return told(VerbAttachMedia, "device", m.Device) }
+func (DetachMedia) Handling() Handling   { return told(VerbDetachMedia) }
+func (m GetMedia) Handling() Handling {
+	return Handling{Reads: true, Told: []any{"action", m.MsgName()}}
+}
 
 // RecordedMedia returns the image attached to a device of a node whose driver has no machine, or "".
 func (n *Node) RecordedMedia(device string) string {

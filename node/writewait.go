@@ -26,9 +26,9 @@ type GetFirmwareWrite struct{}
 // MsgName names the message.
 func (GetFirmwareWrite) MsgName() string { return "GetFirmwareWrite" }
 
-// Manner says that it only reads.
-func (m GetFirmwareWrite) Manner() Manner {
-	return Manner{Reads: true, Told: []any{"action", m.MsgName()}}
+// Handling says that it only reads.
+func (m GetFirmwareWrite) Handling() Handling {
+	return Handling{Reads: true, Told: []any{"action", m.MsgName()}}
 }
 
 // FirmwareWrite is one look at a BMC's tasks.

@@ -28,7 +28,7 @@ func tell(t *testing.T, s persistence.Store, subjects ...string) {
 }
 
 // The API shows only NATS's events, however many of Nova's lie between them, at any page size.
-func TestKept(t *testing.T) {
+func TestStoredNotifications(t *testing.T) {
 	s := memory.New(memory.Options{})
 	defer s.Close()
 	k := storedNotifications{store: s}

@@ -260,7 +260,7 @@ func (c *Conductor) act(keeper *doubt.Keeper) (err error) {
 	})
 	c.fleet = f
 	c.acting.Store(&c.actorParts)
-	c.sharedBMCs.Told, c.sharedBMCs.Every = f.Retell, func() time.Duration { return f.Settings().SyncInterval }
+	c.sharedBMCs.OnChange, c.sharedBMCs.SweepTime = f.Retell, func() time.Duration { return f.Settings().SyncInterval }
 	c.spawn("consoles", c.consoles.Run)
 	c.spawn("ramdisk logs", c.ramdiskLogs.Run)
 	c.began("actors", func(context.Context) error { f.Close(); return nil })

@@ -131,7 +131,7 @@ func (h *Hop) call(ctx context.Context, to cluster.Member, q command.Request) (v
 	}
 	h.sent.Add(1)
 	b, err = h.Router.Call(ctx, to.Remote, b)
-	reads := node.MannerOf(q.Msg).Reads
+	reads := node.HandlingOf(q.Msg).Reads
 	switch {
 	case errors.Is(err, cluster.ErrNoPath):
 		return nil, err, true

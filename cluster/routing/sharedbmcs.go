@@ -25,10 +25,10 @@ type SharedBMCs struct {
 	began   time.Time
 	from    node.Rev     // up to where it was loaded
 	drivers node.Drivers // that know the addresses of BMCs
-	// Told is called for each contending node whose machine has gained or lost other such nodes; it may be nil.
-	Told func(uuid string)
-	// Every is how long it takes until all nodes were read; nil = no time.
-	Every func() time.Duration
+	// OnChange is called for each contending node whose machine has gained or lost other such nodes; it may be nil.
+	OnChange func(uuid string)
+	// SweepTime is how long it takes until all nodes were read; nil = no time.
+	SweepTime func() time.Duration
 	// ListsOutlets reports whether commas separate outlets for a node's driver program; nil = for none.
 	ListsOutlets func(*node.Node) bool
 
@@ -122,9 +122,9 @@ func (e *SharedBMCs) follow(ctx context.Context) error {
 		if stale {
 			e.tell()
 		}
-		if e.Told != nil {
+		if e.OnChange != nil {
 			for _, uuid := range related {
-				e.Told(uuid)
+				e.OnChange(uuid)
 			}
 		}
 	}
@@ -203,10 +203,10 @@ func (e *SharedBMCs) list() (before map[uint64][]twin) {
 	return before
 }
 
-// tell rebuilds the lists and calls Told where they have changed.
+// tell rebuilds the lists and calls OnChange where they have changed.
 func (e *SharedBMCs) tell() {
 	before := e.list()
-	if e.Told == nil {
+	if e.OnChange == nil {
 		return
 	}
 	e.mu.RLock()
@@ -216,7 +216,7 @@ func (e *SharedBMCs) tell() {
 		for at := range lists {
 			if was, now := contenders(before[at]), contenders(after[at]); !slices.Equal(was, now) {
 				for _, t := range contenders(lists[at]) {
-					e.Told(t.uuid)
+					e.OnChange(t.uuid)
 				}
 			}
 		}
@@ -226,7 +226,7 @@ func (e *SharedBMCs) tell() {
 // Unsure reports whether nodes may turn out to share a machine when their BMCs' host names are resolved for the first time: for a
 // while after the start, where records come from a version that did not store resolved addresses.
 func (e *SharedBMCs) Unsure() bool {
-	if e.Every == nil || time.Since(e.began) > 2*e.Every() {
+	if e.SweepTime == nil || time.Since(e.began) > 2*e.SweepTime() {
 		return false
 	}
 	e.mu.RLock()

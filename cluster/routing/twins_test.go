@@ -68,7 +68,7 @@ func TestANodeIsToldWhenItsTwinLogsIn(t *testing.T) { // S15
 	first := owned(t, s, "first", "blue", asItIs)
 	owned(t, s, "second", "blue", func(n *node.Node) { n.Unproven = true })
 	e, told := NewSharedBMCs(s, skills), new(sync.Map)
-	e.Told = func(uuid string) { told.Store(uuid, true) }
+	e.OnChange = func(uuid string) { told.Store(uuid, true) }
 	var running sync.WaitGroup
 	running.Go(func() { _ = e.Run(t.Context()) })
 	t.Cleanup(running.Wait)
@@ -83,7 +83,7 @@ func TestAStrangersHostNameDoesNotHoldUpThePowerSync(t *testing.T) { // A6
 		t.Cleanup(func() { _ = s.Close() })
 		owned(t, s, "named", "red", func(n *node.Node) { n.DriverInfo["ipmi_address"], n.Unproven = "bmc.invalid", unproven })
 		e := NewSharedBMCs(s, skills)
-		e.Every = func() time.Duration { return time.Hour }
+		e.SweepTime = func() time.Duration { return time.Hour }
 		assert.Equal(t, !unproven, e.Unsure())
 	}
 }

@@ -25,8 +25,8 @@ type TooBig struct{}
 // MsgName names the message.
 func (CreateMachine) MsgName() string { return "CreateMachine" }
 
-// Manner says how the request is handled.
-func (CreateMachine) Manner() node.Manner { return node.CreateNode{}.Manner() }
+// Handling says how the request is handled.
+func (CreateMachine) Handling() node.Handling { return node.CreateNode{}.Handling() }
 
 // Parts returns the creations of the parts, with the groups before their ports.
 func (m CreateMachine) Parts() []Change {

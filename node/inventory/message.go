@@ -61,12 +61,12 @@ func (m Delete[T]) Change(Around) (Change, error) { return rulesOf[T]().Change(m
 
 func rulesOf[T any]() *Resource[T] { return rules[reflect.TypeFor[T]()].(*Resource[T]) }
 
-// Manner says how the request is handled: no running operation can depend on a new port.
-func (m CreatePort) Manner() node.Manner { return Create[Port]{}.Manner() }
+// Handling says how the request is handled: no running operation can depend on a new port.
+func (m CreatePort) Handling() node.Handling { return Create[Port]{}.Handling() }
 
-// Manner says how the request is handled: no running operation can depend on a new resource.
-func (m Create[T]) Manner() node.Manner {
-	return node.Manner{Free: true, Told: []any{"action", m.MsgName()}}
+// Handling says how the request is handled: no running operation can depend on a new resource.
+func (m Create[T]) Handling() node.Handling {
+	return node.Handling{Free: true, Told: []any{"action", m.MsgName()}}
 }
 
 // ToOwner is a Create, Update or Delete as conductors send it.

@@ -185,7 +185,7 @@ func stage(i *node.Intent) string {
 
 // describe formats a request as its audit line does, which holds no values that a user wrote.
 func describe(m node.Msg) string {
-	told := node.MannerOf(m).Told
+	told := node.HandlingOf(m).Told
 	if len(told) < 2 {
 		return m.MsgName()
 	}

@@ -29,13 +29,13 @@ func (AttachNeutronVIF) MsgName() string { return "AttachNeutronVIF" }
 // MsgName names the message.
 func (DetachNeutronVIF) MsgName() string { return "DetachNeutronVIF" }
 
-// Manner says how the request is handled.
-func (m AttachNeutronVIF) Manner() node.Manner {
-	return node.Manner{Told: node.MannerOf(m.AttachVIF).Told, Waits: attachWait}
+// Handling says how the request is handled.
+func (m AttachNeutronVIF) Handling() node.Handling {
+	return node.Handling{Told: node.HandlingOf(m.AttachVIF).Told, Waits: attachWait}
 }
 
-// Manner says how the request is handled.
-func (m DetachNeutronVIF) Manner() node.Manner { return node.MannerOf(m.DetachVIF) }
+// Handling says how the request is handled.
+func (m DetachNeutronVIF) Handling() node.Handling { return node.HandlingOf(m.DetachVIF) }
 
 // Change returns the update of the port or port group for the VIF. It changes nothing if the VIF is attached already: the earlier
 // request may have been cut short, so Neutron must be checked before the caller hears that.

@@ -74,7 +74,7 @@ func (s *step) settleMachine() {
 func (s *step) settleReports() {
 	keepMarkTimes(s.n, s.old, s.env.Now)
 	s.endLease()
-	s.untouched()
+	s.noteSkippedWork()
 
 	s.resumeReadings()           // may empty last_error,
 	s.keepStopShown()            // which this fills,

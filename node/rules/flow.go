@@ -233,8 +233,8 @@ func shutsDownFirst(n *node.Node, i *node.Intent) bool {
 	}
 }
 
-// untouched adds the text of Untouched to the history, and each power command that is left to a person.
-func (s *step) untouched() {
+// noteSkippedWork adds the text of SkippedDiskWork to the history, and each power command that is left to a person.
+func (s *step) noteSkippedWork() {
 	if s.old == nil {
 		return
 	}
@@ -243,7 +243,7 @@ func (s *step) untouched() {
 			s.history("conductor", fmt.Sprintf("The machine is not switched: hardware type %s only records %q. Switch it by hand.", s.n.Driver, e.Act), false)
 		}
 	}
-	if text := node.Untouched(s.old, s.n); text != "" {
+	if text := node.SkippedDiskWork(s.old, s.n); text != "" {
 		s.history(s.old.ProvisionState.Flow().History, text, false)
 	}
 }

@@ -45,7 +45,7 @@ func (c *Checks) verdict(n *node.Node, kind string, x *node.Facts) node.Validity
 	case why != "":
 		return unless(why)
 	case kind == "deploy" && deploy.Pretends:
-		return node.Validity{OK: true, Reason: node.UntouchedWarning(n)}
+		return node.Validity{OK: true, Reason: node.SkippedDiskWorkWarning(n)}
 	case kind == "boot" && (deploy.Pretends || deploy.Agent): // it boots nothing, or the conductors or the site serve what it boots
 		return node.Validity{OK: true}
 	case c.Skills.Serves(n, kind):

@@ -222,7 +222,7 @@ func (e enroller) command(ctx context.Context, n *node.Node, m node.Msg) error {
 }
 
 func (e enroller) tellAndSend(ctx context.Context, m node.Msg) error {
-	e.Tell(node.MannerOf(m).Told...)
+	e.Tell(node.HandlingOf(m).Told...)
 	_, err := e.Send(ctx, e.q.UUID, m)
 	return err
 }

@@ -48,10 +48,10 @@ func (e enroller) createMachine(ctx context.Context, writes []intake.Write) ([]i
 		return writes, nil
 	}
 
-	e.Tell(node.CreateNode{}.Manner().Told...)
+	e.Tell(node.CreateNode{}.Handling().Told...)
 	e.audit(*machine.node, err)
 	for _, part := range machine.parts {
-		e.Tell(node.MannerOf(singleCreations[part.To]).Told...)
+		e.Tell(node.HandlingOf(singleCreations[part.To]).Told...)
 		e.audit(part, err)
 	}
 	if err != nil {

@@ -73,7 +73,7 @@ func (c Caller) start(ctx context.Context, n *node.Node, m node.SetProvision) er
 	}
 	defer release()
 
-	c.Tell(node.MannerOf(m).Told...)
+	c.Tell(node.HandlingOf(m).Told...)
 	_, err = c.Send(ctx, n.UUID, m)
 	return err
 }
@@ -81,7 +81,7 @@ func (c Caller) start(ctx context.Context, n *node.Node, m node.SetProvision) er
 // startWithLargeDrive sends the config drive through the log first. The owner gets its reference (L7).
 func (c Caller) startWithLargeDrive(ctx context.Context, n *node.Node, m node.SetProvision, size int) error {
 	if err := c.rehearse(ctx, n, m); err != nil {
-		c.Tell(node.MannerOf(m).Told...)
+		c.Tell(node.HandlingOf(m).Told...)
 		return err
 	}
 

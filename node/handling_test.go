@@ -20,7 +20,7 @@ func TestAuditSaysWhatWasAsked(t *testing.T) {
 		{UpdateNode{Changed: []string{"extra", "driver_info"}}, "[action update fields extra,driver_info]"},
 		{DeleteNode{}, "[action DeleteNode]"},
 	} {
-		if got := fmt.Sprint(MannerOf(row.m).Told); got != row.want {
+		if got := fmt.Sprint(HandlingOf(row.m).Told); got != row.want {
 			t.Errorf("%T: %s, wanted %s", row.m, got, row.want)
 		}
 	}

@@ -15,13 +15,13 @@ import (
 	"ferrite/persistence/clusterversion"
 )
 
-func TestWordsComeBackAsSaid(t *testing.T) {
+func TestMetadataComesBackAsEncoded(t *testing.T) {
 	x := Member{Name: "c1", Incarnation: 1<<63 + 1, Group: "rack 7", Draining: true, Cut: true, Expect: 3, API: "http://h:6385", Raft: "h:6386", Remote: "h:6387", NATS: "h:6222", Version: "0.1", Cluster: "ab"}
-	b, letter, err := encode(x)
-	if err != nil || letter != nil {
-		t.Fatal(letter, err)
+	b, overflow, err := encode(x)
+	if err != nil || overflow != nil {
+		t.Fatal(overflow, err)
 	}
-	if got, err := decode(b, "c1"); err != nil || got != (words{Member: x, Recent: true, Knows: clusterversion.Newest}) {
+	if got, err := decode(b, "c1"); err != nil || got != (metadata{Member: x, Recent: true, Knows: clusterversion.Newest}) {
 		t.Errorf("%v\n got %+v\nwant %+v", err, got, x)
 	}
 	for _, meta := range []string{"", "{}", "null", "[]", `{"n":"c2"}`, `{"n":"c1","i":-1}`, `{"n":"c1"}x`} {
@@ -50,8 +50,8 @@ type first struct {
 	Cluster     string `json:"z"`
 }
 
-// For any field sizes, all later metadata of a member that may start fits in 512 bytes and a letter. The first version, which reads no
-// letters, gets all that it needs, even a cordon if there are few conductors with names and groups of usual lengths.
+// For any field sizes, all later metadata of a member that may start fits in 512 bytes and an overflow. The first version, which reads no
+// overflows, gets all that it needs, even a cordon if there are few conductors with names and groups of usual lengths.
 func TestWhateverTheSizesAllIsHeard(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		text := func(what string, least, most int) string {
@@ -76,16 +76,16 @@ func TestWhateverTheSizesAllIsHeard(t *testing.T) {
 		}
 		x.Joining, x.Fresh, x.NATS, x.Cluster = false, false, host+":6222", "01234567"
 		x.Kept, x.Cordoned, x.Cut, x.Full = NewView(1, ms).Hold(x.Name, 1<<40), true, true, true
-		meta, letter, err := encode(x)
+		meta, overflow, err := encode(x)
 		if err != nil || len(meta) > memberlist.MetaMaxSize {
 			t.Fatalf("%d bytes, %v", len(meta), err)
 		}
 		w, err := decode(meta, x.Name)
-		if got := w.with(letter); err != nil || got != x {
+		if got := w.with(overflow); err != nil || got != x {
 			t.Fatalf("%v\n got %+v\nwant %+v", err, got, x)
 		}
-		if got := w.with(nil).Incomplete; got != (letter != nil) {
-			t.Fatalf("before a letter of %d bytes has arrived, Incomplete is %v", len(letter), got)
+		if got := w.with(nil).Incomplete; got != (overflow != nil) {
+			t.Fatalf("before an overflow of %d bytes has arrived, Incomplete is %v", len(overflow), got)
 		}
 		var f first
 		if err := json.Unmarshal(meta, &f); err != nil {
@@ -101,9 +101,9 @@ func TestWhateverTheSizesAllIsHeard(t *testing.T) {
 	})
 }
 
-// FuzzWords: for any metadata, a member is left out or has the name that gossip knows it by, and a view with it finds an owner among
+// FuzzMetadata: for any metadata, a member is left out or has the name that gossip knows it by, and a view with it finds an owner among
 // those that may own.
-func FuzzWords(f *testing.F) {
+func FuzzMetadata(f *testing.F) {
 	b, _, _ := encode(Member{Name: "c1", Incarnation: 7, Group: "g", API: "http://h:6385", Raft: "h:6386"})
 	f.Add(b, "c1", "g")
 	for _, s := range []string{"", "null", `{"n":"c1","d":true}`, `{"n":"c1","e":-1,"j":true}`, `{"n":"c1","i":18446744073709551616}`, `{"N":"c1","n":"\ud800"}`} {
@@ -118,8 +118,8 @@ func FuzzWords(f *testing.F) {
 		if x.Name != name {
 			t.Fatalf("%q says it is %q", name, x.Name)
 		}
-		if again, letter, err := encode(x); err == nil {
-			if y, err := decode(again, name); err != nil || y.with(letter) != x {
+		if again, overflow, err := encode(x); err == nil {
+			if y, err := decode(again, name); err != nil || y.with(overflow) != x {
 				t.Errorf("%+v comes back as %+v, %v", x, y, err)
 			}
 		}

@@ -16,28 +16,28 @@ import (
 	"ferrite/persistence/clusterversion"
 )
 
-// letters is the delegate protocol version that members announce.
-const letters = 1
+// delegateVersion is the delegate protocol version that members announce.
+const delegateVersion = 1
 
-// words is a member's gossiped metadata. Its 512 bytes hold what every version must know at once. The overflow goes into a letter,
+// metadata is what a member gossips about itself. Its 512 bytes hold what every version must know at once. The rest is its overflow,
 // which other members fetch when they see its name.
-type words struct {
+type metadata struct {
 	Member
-	Letter string `json:"l,omitempty"` // name of the letter, "" = there is none
-	Recent bool   `json:"h,omitempty"` // every release from 0.4.0 on says so; without it, those up to 0.6.0 would call this one outdated
+	Overflow string `json:"l,omitempty"` // name of the overflow, "" = there is none
+	Recent   bool   `json:"h,omitempty"` // every release from 0.4.0 on says so; without it, those up to 0.6.0 would call this one outdated
 
 	Knows clusterversion.Version `json:"cv,omitempty"` // the newest cluster version that it knows; 0 = it runs 0.5.0 or earlier
 }
 
-// mayWait returns the fields that may move to a letter, starting with those that are least urgent.
+// mayWait returns the fields that may move to the overflow, starting with those that are least urgent.
 func mayWait(x *Member) []*string {
 	return []*string{&x.Version, &x.API, &x.Keys, &x.Kept, &x.Drivers}
 }
 
-// encode returns a member's metadata, with as little as possible in the letter; a nil letter = none is needed.
-func encode(x Member) (meta, letter []byte, err error) {
+// encode returns a member's metadata, with as little as possible in the overflow; a nil overflow = none is needed.
+func encode(x Member) (meta, overflow []byte, err error) {
 	for later := range 1 << len(mayWait(&x)) { // a bit for each field
-		short, rest := words{Member: x, Recent: true, Knows: clusterversion.Newest}, Member{Name: x.Name}
+		short, rest := metadata{Member: x, Recent: true, Knows: clusterversion.Newest}, Member{Name: x.Name}
 		from, to := mayWait(&short.Member), mayWait(&rest)
 		for i := range from {
 			if later>>i&1 == 1 {
@@ -45,13 +45,13 @@ func encode(x Member) (meta, letter []byte, err error) {
 			}
 		}
 		if later > 0 {
-			if letter, err = json.Marshal(rest); err != nil {
+			if overflow, err = json.Marshal(rest); err != nil {
 				return nil, nil, err
 			}
-			short.Letter = nameOf(letter)
+			short.Overflow = nameOf(overflow)
 		}
 		if meta, err = json.Marshal(short); err != nil || len(meta) <= memberlist.MetaMaxSize {
-			return meta, letter, err
+			return meta, overflow, err
 		}
 	}
 	return nil, nil, fmt.Errorf("the name (%d bytes), the conductor_group (%d) and the addresses of %s take %d bytes together: gossip carries %d; shorten one of them by %d",
@@ -70,30 +70,30 @@ func fits(x Member) error {
 	return err
 }
 
-func nameOf(letter []byte) string { return strconv.FormatUint(xxhash.Sum64(letter)>>24, 36) }
+func nameOf(overflow []byte) string { return strconv.FormatUint(xxhash.Sum64(overflow)>>24, 36) }
 
 // decode parses the named member's metadata.
-func decode(meta []byte, name string) (words, error) {
-	var x words
+func decode(meta []byte, name string) (metadata, error) {
+	var x metadata
 	if err := json.Unmarshal(meta, &x); err != nil {
-		return words{}, err
+		return metadata{}, err
 	}
 	if x.Name != name {
-		return words{}, fmt.Errorf("wanted the words of %q, found those of %q", name, x.Name)
+		return metadata{}, fmt.Errorf("wanted the metadata of %q, found that of %q", name, x.Name)
 	}
 	return x, nil
 }
 
-// with returns the member with its letter's fields. Until the letter arrives, a cordoned member's share is unknown, so it counts as
+// with returns the member with its overflow's fields. Until the overflow arrives, a cordoned member's share is unknown, so it counts as
 // not cordoned.
-func (w words) with(letter []byte) Member {
-	x := w.Member
-	x.Outdated = w.Knows < clusterversion.Floor
-	if w.Letter == "" {
+func (m metadata) with(overflow []byte) Member {
+	x := m.Member
+	x.Outdated = m.Knows < clusterversion.Floor
+	if m.Overflow == "" {
 		return x
 	}
 	var rest Member
-	if letter == nil || json.Unmarshal(letter, &rest) != nil {
+	if overflow == nil || json.Unmarshal(overflow, &rest) != nil {
 		x.Cordoned, x.Incomplete = x.Cordoned && x.Kept != "", true
 		return x
 	}

@@ -7,9 +7,9 @@ import (
 	"fmt"
 )
 
-// Untouched describes the disk work that a just-finished flow skipped although the states imply it; "" = no such flow has ended.
+// SkippedDiskWork describes the disk work that a just-finished flow skipped although the states imply it; "" = no such flow has ended.
 // Scripts and other services trust the states, so an operator who hands the machine to another user has to know.
-func Untouched(before, after *Node) string {
+func SkippedDiskWork(before, after *Node) string {
 	from, to := before.ProvisionState, after.ProvisionState
 	switch {
 	case before.Intent != nil && before.Intent.Agent:
@@ -23,8 +23,8 @@ func Untouched(before, after *Node) string {
 	}
 }
 
-// UntouchedWarning is validate's warning about a deploy interface that neither writes nor erases disks.
-func UntouchedWarning(n *Node) string {
+// SkippedDiskWorkWarning is validate's warning about a deploy interface that neither writes nor erases disks.
+func SkippedDiskWorkWarning(n *Node) string {
 	return fmt.Sprintf("Warning: nothing is written to the disk, and nothing wiped from it: deploy interface %q only goes through the states. "+
 		"\"direct\" installs and cleans machines, and needs deploy_kernel and deploy_ramdisk, in the settings or in driver_info.", n.Interfaces["deploy"])
 }
