@@ -16,11 +16,10 @@
 //	protection  the protections of a machine, and the gate's answer in words
 //	rules       Step: what a message does to a node
 //
-// Where to find what: words.go, node.go, message.go and decision.go are the vocabulary. fsm.go is the provision state machine, which
-// docs/reference/fsm.md shows. parts.go has the steps that the conductor does itself, hooks.go lets drivers add parts to them, and stepplan.go
-// stores the parts that remain. skills.go and hardware.go say what drivers can do, and which ones a node may have. guardstate.go,
-// installation.go and cleanup.go have the state that outlives an operation, and internalinfo.go shows it to clients. Words are those of
-// Ironic's API: provision_state is ProvisionState, and "power on" is PowerOn.
+// Each file's name begins with its subject. The vocabulary is in record (a node's fields and how clients see them) and message (what
+// goes into the rules and what comes out). flow has the provision state machine and the work that runs as a list of steps, and step
+// has those steps. driver says what drivers can do, and hold why a node is in maintenance or doubt. The others are agent, bmc, boot,
+// disk, firmware, identity, image, network and power. Words are those of Ironic's API: provision_state is ProvisionState.
 //
 // # Concurrency
 //

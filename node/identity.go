@@ -17,7 +17,7 @@ type Identity struct {
 	GUID   GUID   `json:",omitzero"`
 	Serial string `json:",omitzero"`
 
-	MAC string `json:",omitzero"` // of the BMC itself, or NoMAC; it is read only where the other values tell nothing (see identitymac.go)
+	MAC string `json:",omitzero"` // of the BMC itself, or NoMAC; it is read only where the other values tell nothing (see identity_mac.go)
 
 	Controller GUID `json:",omitzero"` // of a blade's chassis controller; it only shows when the blade must be asked again
 	Drawn      bool `json:",omitzero"` // the BMC has no serial number, and its GUID looks like one that is drawn at each start

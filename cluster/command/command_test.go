@@ -104,7 +104,7 @@ func TestUnknownMessagesAreNamed(t *testing.T) {
 // Every request that package node names is either forwarded or served locally.
 func TestEveryRequestIsKnown(t *testing.T) {
 	here := map[string]bool{"Release": true} // S13
-	for _, file := range []string{"../../node/message.go", "../../node/machine.go", "../../node/inventory/message.go"} {
+	for _, file := range []string{"../../node/message.go", "../../node/bmc_machine.go", "../../node/inventory/message.go"} {
 		b, err := os.ReadFile(file)
 		if err != nil {
 			t.Fatal(err)

@@ -37,7 +37,7 @@ var (
 		"deploy/instance/":                          {"node deploy"},
 		"deploy/instance/fit.go":                    {"node deploy", "node provision", "job retry"},
 		"deploy/configdrive/":                       {"node deploy"},
-		"node/rules/identitywords.go":               {"node accept"},
+		"node/rules/identity_words.go":              {"node accept"},
 		"cmd/ferrite/internal/machines/baseline/":   {"baseline"},
 		"cmd/ferrite/internal/machines/job/":        {"job"},
 		"cmd/ferrite/internal/machines/node/":       {"node"},

@@ -7,7 +7,7 @@
 //
 //	d := direct.Describe(&direct.Config{Kernel: "http://boot.example/kernel", Ramdisk: "http://boot.example/ramdisk"}) // a bmc.Descriptor
 //
-// The rules decide which step comes when, and switch the machine (node/parts.go). This package sends each step to the agent and polls its
+// The rules decide which step comes when, and switch the machine (node/step_parts.go). This package sends each step to the agent and polls its
 // progress. The commands are in test/ironic/agent.md, sections 5 and 6.
 //
 // # Concurrency

@@ -13,11 +13,10 @@
 //	rev, err := store.Commit(ctx, tx(d))                              // it has happened
 //	for _, e := range d.Effects { run(e) }                            // only now the outside world
 //
-// Where to find what: dispatch.go names the rule of each message, and admit.go asks the gate about it. operations.go has a row for each
-// operation. power.go is about power requests, and powersync.go carries out what package belief decides about a reading.
-// guardlife.go and writewait.go do the same for package bmcwork. manage.go is about the BMC itself.
-// provision.go starts flows, flow.go runs their steps, and outcome.go ends them.
-// resume.go takes over what a lost owner has left, and update.go is PATCH.
+// Each file's name begins with its subject, as in package node. Every message passes through core: core_dispatch.go names its rule,
+// core_admit.go asks the gate, core_operations.go has a row for each operation, and core_resume.go takes over what a lost owner has left.
+// record is about creating and patching a node, flow about provisioning, and step about the steps of a flow. power_sync.go carries out
+// what package belief decides about a reading, and the firmware files do the same for package bmcwork.
 // The stories in testdata/stories show each rule by example: read those first, and add one for each new rule.
 //
 // # Concurrency and failure

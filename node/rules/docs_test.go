@@ -33,7 +33,7 @@ func TestDocsAreTheTable(t *testing.T) {
 		t.Fatal(err)
 	}
 	if string(got) != want {
-		t.Errorf("%s is not what the table in node/fsm.go says: run go test ./node/rules -run Docs -update", path)
+		t.Errorf("%s is not what the table in node/flow_fsm.go says: run go test ./node/rules -run Docs -update", path)
 	}
 }
 
@@ -42,7 +42,7 @@ func fsmPage() string {
 	var b strings.Builder
 	b.WriteString(`# The provision state machine
 
-This page is made from the table in [node/fsm.go](../../node/fsm.go); ` + "`go test ./node/rules -run Docs -update`" + ` writes it anew.
+This page is made from the table in [node/flow_fsm.go](../../node/flow_fsm.go); ` + "`go test ./node/rules -run Docs -update`" + ` writes it anew.
 A test compares the same table with Ironic's, row by row.
 
 `)

@@ -297,7 +297,7 @@ func (s *story) states(t *testing.T, d *datadriven.TestData) string {
 	return b.String()
 }
 
-// stateOrder is the order of the states as words.go has them.
+// stateOrder is the order of the states as record_words.go has them.
 var stateOrder = []node.State{
 	node.Enroll, node.Manageable, node.Available, node.Active, node.ErrorState, node.Rescue, node.Verifying, node.Deploying, node.WaitCallBack, node.DeployFailed, node.DeployHold,
 	node.Cleaning, node.CleanWait, node.CleanFailed, node.CleanHold, node.Deleting, node.Inspecting, node.InspectFailed, node.InspectWait, node.Adopting, node.AdoptFailed,

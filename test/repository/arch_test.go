@@ -122,7 +122,7 @@ func TestPlantedViolations(t *testing.T) {
 		{"in a switch", "actors/a.go", "package actors\n\nfunc f(s string) {\n\tswitch s {\n\tcase \"noop\":\n\t}\n}", "compares with the name \"noop\": "},
 		{"in a table", "httpapi/a.go", "package httpapi\n\nvar _ = map[string]int{\"fake\": 1}", "compares with the name \"fake\": "},
 		{"in a search", "httpapi/a.go", "package httpapi\n\nimport \"strings\"\n\nfunc f(s string) bool { return strings.HasPrefix(s, \"no-\") }", "compares with the name \"no-\": "},
-		{"where the names are", "node/hardware.go", "package node\n\nfunc f(s string) bool { return s != \"ipmitool\" }", ""},
+		{"where the names are", "node/driver_hardware.go", "package node\n\nfunc f(s string) bool { return s != \"ipmitool\" }", ""},
 		{"where drivers are known", "cluster/conductor/a.go", "package conductor\n\nvar _ = map[string]int{\"fake\": 1}", ""},
 
 		{"a new folder", "helpers/doc.go", "// Package helpers is of no use.\npackage helpers", "helpers: lies in none of the folders"},

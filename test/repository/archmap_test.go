@@ -93,7 +93,7 @@ var nameless = struct {
 	why      string
 }{
 	[]string{"node", "node/flowplan", "node/protection", "node/internal/bmcwork", "node/rules", "node/inventory", "cluster/command", "actors", "actors/internal/...", "httpapi", "httpapi/internal/...", "node/inventory/wire"},
-	"node/hardware.go",
+	"node/driver_hardware.go",
 	"ask for what the driver can do (node.Skills): a new driver must change neither rules nor routes",
 }
 

@@ -30,19 +30,19 @@ var faults = []fault{
 		"listed := b.disks.Renew(l.Present)", "return n, nil; listed := false",
 	},
 	{
-		"no wait after a takeover", "node/rules/resume.go",
+		"no wait after a takeover", "node/rules/core_resume.go",
 		"e.Hold = s.env.Policy.Valid + s.env.Policy.Valid/10", "",
 	},
 	{
-		"0.4.0 continues a restored hold without a look", "node/rules/restore.go",
+		"0.4.0 continues a restored hold without a look", "node/rules/hold_restore.go",
 		"p != nil && p.Agent {", "p != nil && false {",
 	},
 	{
-		"0.4.0 forgets an unanswered detach", "node/rules/cleanuplife.go",
+		"0.4.0 forgets an unanswered detach", "node/rules/flow_cleanuplife.go",
 		"mayBeUnbound := done.Unknown || done.Unsettled > 0", "mayBeUnbound := false",
 	},
 	{
-		"0.4.0 repeats half a boot after a hold", "node/rules/stepplan.go",
+		"0.4.0 repeats half a boot after a hold", "node/rules/step_plan.go",
 		"return countsOnOff(i) &&", "return s.n.PowerState != node.PowerOff && countsOnOff(i) &&",
 	},
 	{
@@ -50,7 +50,7 @@ var faults = []fault{
 		"d.holderOf(disk, fleet); holder != nil", "d.holderOf(disk, fleet); false",
 	},
 	{
-		"0.5.0 erases an unread machine after manage", "node/doubt.go",
+		"0.5.0 erases an unread machine after manage", "node/hold_doubt.go",
 		"n.ProvisionState == Available || n.WasAvailable", "n.ProvisionState == Available",
 	},
 	{
@@ -70,7 +70,7 @@ var faults = []fault{
 		"b.known.Readdressed || b.known.Other != nil", "b.known.Readdressed || b.known.Other != nil && b.known.Other.Taken",
 	},
 	{
-		"0.6.0 starts a child in the network of agents", "node/rules/resume.go",
+		"0.6.0 starts a child in the network of agents", "node/rules/core_resume.go",
 		"node.AfterDowntime || s.n.Fed()", "node.AfterDowntime",
 	},
 }

@@ -11,7 +11,7 @@ import (
 )
 
 // An installer is a system's own setup program, which a deployment boots once instead of an agent (ADR 58). This file has its record,
-// flowplan/installer.go its plan, and rules/installerwait.go the rules of its waits.
+// flowplan/installer.go its plan, and rules/boot_installerwait.go the rules of its waits.
 
 // Installer says what a deployment boots: a kernel with its initrd, or an ISO image. It comes with one request, and no later one reuses it.
 type Installer struct {

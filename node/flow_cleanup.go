@@ -14,7 +14,7 @@ import (
 )
 
 // This file has the record of what a node's operations have left open in other services, and what that forbids (ADR 57).
-// rules/cleanuplife.go says how the record is kept.
+// rules/flow_cleanuplife.go says how the record is kept.
 
 // CleanUp is what is left to do for a node in Neutron or Cinder. The node's owner sends RepeatCleanUp until nothing is.
 type CleanUp struct {

@@ -11,7 +11,7 @@ import (
 )
 
 // BMCTask is work that a node's BMC may be doing, or keeps for the next boot. It is recorded before the request is sent, and stays
-// until its end is proven, whatever becomes of its flow (S17). guard.go says what it forbids.
+// until its end is proven, whatever becomes of its flow (S17). firmware_guard.go says what it forbids.
 type BMCTask struct {
 	Step   string    // interface.step that began it
 	Path   string    // of the task on the BMC; "" = not known

@@ -10,7 +10,7 @@ import (
 )
 
 // A power cut while flash is written can destroy a board (S17). This file says when a BMC has such work, and how a flow treats its own.
-// The gate says what the work forbids to others, and guardstate.go has the record of it.
+// The gate says what the work forbids to others, and firmware_guardstate.go has the record of it.
 
 // hasStep reports whether the operation works on a step, and is not on hold. The operation may be nil.
 func (i *Intent) hasStep() bool { return i != nil && len(i.Steps) > 0 && i.Waits != WaitPerson }

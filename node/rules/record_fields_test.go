@@ -129,7 +129,7 @@ func TestEveryFieldOfANodeDeclaresItsLife(t *testing.T) { // L6, P7
 		fields = append(fields, field.Name)
 		life := observeLife(t, field.Name)
 		if !slices.Contains(strings.Fields(fieldLives[life]), field.Name) {
-			t.Errorf("%s is %v: say so in fieldLives, or change outer.go or restore.go", field.Name, life)
+			t.Errorf("%s is %v: say so in fieldLives, or change core_visible.go or hold_restore.go", field.Name, life)
 		}
 	}
 	assert.Len(t, declared, len(fields))

@@ -8,7 +8,7 @@ import (
 )
 
 // A data folder may be older than its machines although nobody has restored it (L6, ADR 53). This file says what that means for a
-// record. rules/withhold.go says what doubt holds, and sight.go how a machine is compared with its record.
+// record. rules/hold_withhold.go says what doubt holds, and identity_sight.go how a machine is compared with its record.
 
 // Trust is what is known about the age of the log. Each revision is the first one after the latest event of its kind; 0 = there was none.
 type Trust struct {
