@@ -15,6 +15,7 @@ import (
 	"time"
 
 	"ferrite/httpapi/internal/openapi"
+	"ferrite/httpapi/internal/param"
 	"ferrite/internal/sched/ctxtime"
 	"ferrite/node"
 	"ferrite/node/inventory"
@@ -50,7 +51,7 @@ func agentRoutes() []route {
 func lookUp(r *request) error {
 	for _, p := range r.query {
 		if p.key != "addresses" && p.key != "node_uuid" {
-			return unexpected([]string{p.key})
+			return param.Unexpected([]string{p.key})
 		}
 	}
 	addresses, _ := r.arg("addresses")

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"ferrite/httpapi/internal/openapi"
+	"ferrite/httpapi/internal/param"
 	"ferrite/httpapi/policy"
 	"ferrite/node"
 	"ferrite/node/inventory"
@@ -181,7 +182,7 @@ func filterAllocations(r *request, l *listing[inventory.Allocation]) error {
 		switch a.key {
 		case "owner":
 			if r.minor() < 60 {
-				return tooNew("filter owner", 60)
+				return param.TooNew("filter owner", 60)
 			}
 		case "node":
 			n, err := r.referenced(want)

@@ -9,6 +9,7 @@ import (
 	"net/http"
 
 	"ferrite/httpapi/internal/openapi"
+	"ferrite/httpapi/internal/param"
 	"ferrite/httpapi/policy"
 	"ferrite/node/inventory/wire"
 	"ferrite/persistence"
@@ -88,7 +89,7 @@ func rotateKey(r *request) error {
 	}
 	given := map[string]string{}
 	for name := range args {
-		if given[name], err = neededString(args, name); err != nil {
+		if given[name], err = param.String(args, name); err != nil {
 			return err
 		}
 	}

@@ -13,6 +13,7 @@ import (
 	"ferrite/httpapi/internal/nodefields"
 	"ferrite/httpapi/internal/openapi"
 	"ferrite/httpapi/internal/ops/baselinejob"
+	"ferrite/httpapi/internal/param"
 	"ferrite/httpapi/policy"
 	"ferrite/node"
 	"ferrite/node/inventory"
@@ -95,7 +96,7 @@ func addBaseline(r *request) error {
 	b := new(baseline.Baseline)
 	given, _ := r.arg("replace")
 	replace, err := wire.ParseBool("replace", cmp.Or(given, "false"))
-	if err := cmp.Or(err, decodeKnown("baseline", r.ctx.PostBody(), b)); err != nil {
+	if err := cmp.Or(err, param.DecodeKnown("baseline", r.ctx.PostBody(), b)); err != nil {
 		return err
 	}
 	ctx, cancel := r.waitContext()
@@ -155,7 +156,7 @@ func baselineJobBody(name string, args map[string]any, _ any) (any, error) {
 		return nil, invalid("Invalid digest: wanted a string, found %s", wire.Shown(args["digest"]))
 	}
 	var withoutRamdisk, mixed bool
-	err := cmp.Or(onlyArgs(args, "digest", "disable_ramdisk", "allow_mixed_models"), boolOption(args, "disable_ramdisk", &withoutRamdisk), boolOption(args, "allow_mixed_models", &mixed))
+	err := cmp.Or(param.Only(args, "digest", "disable_ramdisk", "allow_mixed_models"), param.Bool(args, "disable_ramdisk", &withoutRamdisk), param.Bool(args, "allow_mixed_models", &mixed))
 	return map[string]any{"baseline": name, "digest": args["digest"], "disable_ramdisk": withoutRamdisk, "allow_mixed_models": mixed}, err
 }
 

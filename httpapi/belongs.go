@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 
+	"ferrite/httpapi/internal/param"
 	"ferrite/node"
 	"ferrite/node/inventory"
 	"ferrite/persistence"
@@ -78,7 +79,7 @@ func (r *request) filters(since map[string]int, places []string, apply func(key,
 			continue
 		}
 		if minor > r.minor() {
-			return given, tooNew("filter "+a.key, minor)
+			return given, param.TooNew("filter "+a.key, minor)
 		}
 		if place := strings.TrimSuffix(a.key, "_uuid"); slices.Contains(places, place) && !seen[place] {
 			seen[place] = true

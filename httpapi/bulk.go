@@ -16,6 +16,7 @@ import (
 	"ferrite/httpapi/internal/loss"
 	"ferrite/httpapi/internal/openapi"
 	"ferrite/httpapi/internal/ops/namedimages"
+	"ferrite/httpapi/internal/param"
 	"ferrite/httpapi/internal/receipts"
 	"ferrite/httpapi/policy"
 	"ferrite/internal/errcode"
@@ -86,7 +87,7 @@ func createJob(r *request) error {
 	if err := r.prepareJob(job, body, args); err != nil {
 		return err
 	}
-	text, err := neededString(args, "selector")
+	text, err := param.String(args, "selector")
 	if err != nil {
 		return err
 	}

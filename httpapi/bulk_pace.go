@@ -10,6 +10,7 @@ import (
 	"sync"
 
 	"ferrite/httpapi/internal/loss"
+	"ferrite/httpapi/internal/param"
 	"ferrite/internal/errcode"
 	"ferrite/node"
 	"ferrite/node/inventory"
@@ -103,7 +104,7 @@ func wavesOverlap(spec inventory.JobSpec, nodes int) bool {
 // it matters, and knows which requests leave a system running.
 func checkWaves(spec inventory.JobSpec, in map[string]any, nodes int, plan func() (*loss.Plan, error)) error {
 	var confirmed bool
-	_ = boolOption(in, "confirm_active", &confirmed) // admitUpdate reports a wrong one
+	_ = param.Bool(in, "confirm_active", &confirmed) // admitUpdate reports a wrong one
 	sparesUse := spec.UpdatesFirmware() && !confirmed
 	if sparesUse || !wavesOverlap(spec, nodes) {
 		return nil

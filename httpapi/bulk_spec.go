@@ -8,8 +8,8 @@ import (
 	"maps"
 	"math"
 	"slices"
-	"time"
 
+	"ferrite/httpapi/internal/param"
 	"ferrite/internal/text/prose"
 	"ferrite/node"
 	"ferrite/node/inventory"
@@ -46,7 +46,7 @@ var jobVerbs = map[string]struct {
 
 // parseJobAction reads verb, target, args and patch, and returns the body to send to each node.
 func parseJobAction(spec *inventory.JobSpec, in map[string]any) (body string, err error) {
-	if spec.Verb, err = neededString(in, "verb"); err != nil {
+	if spec.Verb, err = param.String(in, "verb"); err != nil {
 		return "", err
 	}
 	verb, ok := jobVerbs[spec.Verb]
@@ -59,7 +59,7 @@ func parseJobAction(spec *inventory.JobSpec, in map[string]any) (body string, er
 		}
 	}
 	if slices.Contains(verb.keys, "target") {
-		if spec.Target, err = neededString(in, "target"); err != nil {
+		if spec.Target, err = param.String(in, "target"); err != nil {
 			return "", err
 		}
 	}
@@ -80,19 +80,14 @@ func parseJobAction(spec *inventory.JobSpec, in map[string]any) (body string, er
 	return body, nil
 }
 
-// onlyArgs refuses other keys than the allowed ones. The target has its own key in a job.
-func onlyArgs(args map[string]any, allowed ...string) error {
-	return unexpected(slices.DeleteFunc(slices.Collect(maps.Keys(args)), func(key string) bool { return key != "target" && slices.Contains(allowed, key) }))
-}
-
 func powerJobBody(target string, args map[string]any, _ any) (any, error) {
 	if !slices.Contains(powerTargets, node.PowerState(target)) {
 		return nil, invalid("Invalid target: wanted one of %s, found %.80q", prose.OneOf(powerTargets), target)
 	}
 	return node.With(args, "target", target), cmp.Or(
-		onlyArgs(args, "timeout", brokenUpdateArg),
-		intOption(args, "timeout", 1, maxSeconds, new(int)),
-		boolOption(args, brokenUpdateArg, new(bool)),
+		param.Only(args, "timeout", brokenUpdateArg),
+		param.Int(args, "timeout", 1, param.MaxSeconds, new(int)),
+		param.Bool(args, brokenUpdateArg, new(bool)),
 	)
 }
 
@@ -117,7 +112,7 @@ func provisionJobBody(target string, args map[string]any, _ any) (any, error) {
 	if args[deploymentArg] != nil {
 		return deploymentJobBody(target, args)
 	}
-	err := onlyArgs(args, provisionArgs...)
+	err := param.Only(args, provisionArgs...)
 	if err == nil && args["runbook"] == nil { // whether a runbook fits depends on the node
 		_, err = wire.Provision(target, args, wire.MaxMinor, nil)
 	}
@@ -135,13 +130,13 @@ func patchJobBody(_ string, _ map[string]any, patch any) (any, error) {
 // parseJobOptions overwrites the options that are given.
 func parseJobOptions(spec *inventory.JobSpec, in map[string]any) error {
 	err := cmp.Or(
-		intOption(in, "concurrency", 1, pace.Most, &spec.Concurrency),
-		intOption(in, "wave_size", 0, maxJobNodes, &spec.WaveSize),
-		intOption(in, "max_failures", 0, maxJobNodes, &spec.MaxFailures),
-		secondsOption(in, "interval", &spec.Interval),
-		secondsOption(in, "timeout", &spec.Timeout),
-		boolOption(in, "wait", &spec.Wait),
-		boolOption(in, "dry_run", &spec.DryRun),
+		param.Int(in, "concurrency", 1, pace.Most, &spec.Concurrency),
+		param.Int(in, "wave_size", 0, maxJobNodes, &spec.WaveSize),
+		param.Int(in, "max_failures", 0, maxJobNodes, &spec.MaxFailures),
+		param.Seconds(in, "interval", &spec.Interval),
+		param.Seconds(in, "timeout", &spec.Timeout),
+		param.Bool(in, "wait", &spec.Wait),
+		param.Bool(in, "dry_run", &spec.DryRun),
 	)
 	if err == nil && spec.Interval > 0 && spec.WaveSize == 0 {
 		return invalid("The interval is the pause between waves: wanted a wave_size with it.")
@@ -152,39 +147,8 @@ func parseJobOptions(spec *inventory.JobSpec, in map[string]any) error {
 // countInUse applies expect_in_use to the targets of a new job (J7). A retry without it keeps the machines that the first job counted.
 func countInUse(spec *inventory.JobSpec, in map[string]any, targets []inventory.JobTarget, machines inventory.Machines) error {
 	expected := -1
-	if err := intOption(in, "expect_in_use", 0, math.MaxInt32, &expected); err != nil || expected < 0 {
+	if err := param.Int(in, "expect_in_use", 0, math.MaxInt32, &expected); err != nil || expected < 0 {
 		return err
 	}
 	return spec.CountInUse(expected, targets, machines)
-}
-
-func intOption(in map[string]any, key string, least, most float64, to *int) error {
-	if in[key] == nil {
-		return nil
-	}
-	f, ok := in[key].(float64)
-	if !ok || f < least || f > most || f != math.Trunc(f) {
-		return invalid("Invalid %s: wanted an integer from %.0f to %.0f, found %s", key, least, most, wire.Shown(in[key]))
-	}
-	*to = int(f)
-	return nil
-}
-
-func secondsOption(in map[string]any, key string, to *time.Duration) error {
-	if in[key] == nil {
-		return nil
-	}
-	f, ok := in[key].(float64)
-	if !ok || f < 0 || f > maxSeconds {
-		return invalid("Invalid %s: wanted a number of seconds from 0 to %d, found %s", key, maxSeconds, wire.Shown(in[key]))
-	}
-	*to = time.Duration(math.Round(f * float64(time.Second)))
-	return nil
-}
-
-func boolOption(in map[string]any, key string, to *bool) (err error) {
-	if in[key] != nil {
-		*to, err = wire.ParseBool(key, in[key])
-	}
-	return err
 }

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"ferrite/httpapi/internal/openapi"
+	"ferrite/httpapi/internal/param"
 	"ferrite/httpapi/policy"
 	"ferrite/internal/text/prose"
 	"ferrite/node"
@@ -238,14 +239,14 @@ func setSelf(r *request) error {
 	if err != nil {
 		return err
 	}
-	state, err := neededString(args, "state")
+	state, err := param.String(args, "state")
 	if err != nil {
 		return err
 	}
 	self := r.s.cfg.Members.Self()
 	r.tell("action", "cluster", "state", state, "conductor", self)
 	if _, named := args["conductor"]; named {
-		name, err := neededString(args, "conductor")
+		name, err := param.String(args, "conductor")
 		if err != nil {
 			return err
 		}
@@ -298,7 +299,7 @@ func setMember(r *request) error {
 	if err != nil {
 		return err
 	}
-	state, err := neededString(args, "state")
+	state, err := param.String(args, "state")
 	if err != nil {
 		return err
 	}

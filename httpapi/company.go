@@ -10,6 +10,7 @@ import (
 
 	"ferrite/httpapi/internal/auth"
 	"ferrite/httpapi/internal/openapi"
+	"ferrite/httpapi/internal/param"
 	"ferrite/httpapi/sso"
 )
 
@@ -122,7 +123,7 @@ func pollDeviceSignIn(r *request) error {
 	if err != nil {
 		return err
 	}
-	handle, err := neededString(args, "handle")
+	handle, err := param.String(args, "handle")
 	if err != nil {
 		return err
 	}

@@ -4,16 +4,15 @@
 package httpapi
 
 import (
-	"bytes"
 	"cmp"
 	"context"
-	"encoding/json"
 	"net/http"
 
 	"ferrite/deploy/instance"
 	"ferrite/httpapi/internal/openapi"
 	"ferrite/httpapi/internal/ops"
 	"ferrite/httpapi/internal/ops/namedimages"
+	"ferrite/httpapi/internal/param"
 	"ferrite/httpapi/policy"
 	"ferrite/node"
 	"ferrite/node/inventory/wire"
@@ -86,7 +85,7 @@ func addImage(r *request, c namedimages.Catalog) error {
 	var image instance.Image
 	given, _ := r.arg("replace")
 	replace, err := wire.ParseBool("replace", cmp.Or(given, "false"))
-	if err := cmp.Or(err, decodeKnown("image", r.ctx.PostBody(), &image)); err != nil {
+	if err := cmp.Or(err, param.DecodeKnown("image", r.ctx.PostBody(), &image)); err != nil {
 		return err
 	}
 	ctx, cancel := r.waitContext()
@@ -108,19 +107,6 @@ func deleteImage(r *request, c namedimages.Catalog) error {
 	return nil
 }
 
-// decodeKnown refuses unknown keys: a misspelled root_disk would let the agent overwrite another disk.
-func decodeKnown(what string, body []byte, to any) error {
-	if _, err := wire.DecodeObject(body); err != nil {
-		return err
-	}
-	d := json.NewDecoder(bytes.NewReader(body))
-	d.DisallowUnknownFields()
-	if err := d.Decode(to); err != nil {
-		return invalid("Invalid %s: %.200s.", what, err)
-	}
-	return nil
-}
-
 // parseInstallation reads and checks a deployment or a rebuild. several says that it is for a job.
 func parseInstallation(value any, rebuild, several bool) (instance.Request, error) {
 	q := instance.Request{Rebuild: rebuild}
@@ -129,7 +115,7 @@ func parseInstallation(value any, rebuild, several bool) (instance.Request, erro
 		value = node.Without(args, "configdrive")
 	}
 
-	if err := decodeKnown("deployment", wire.AppendValue(nil, value), &q); err != nil {
+	if err := param.DecodeKnown("deployment", wire.AppendValue(nil, value), &q); err != nil {
 		return q, err
 	}
 	if err := q.Check(several); err != nil {

@@ -11,6 +11,7 @@ import (
 	"strings"
 
 	"ferrite/httpapi/internal/openapi"
+	"ferrite/httpapi/internal/param"
 	"ferrite/httpapi/policy"
 	"ferrite/node"
 	"ferrite/node/inventory/wire"
@@ -84,7 +85,7 @@ func listDrivers(r *request) error {
 	case err != nil:
 		return err
 	case (typed || detailed) && r.minor() < 30:
-		return tooNew("type and detail", 30)
+		return param.TooNew("type and detail", 30)
 	case typed && kind != "classic" && kind != "dynamic":
 		return invalid("Invalid driver type %q: wanted classic or dynamic.", kind)
 	}

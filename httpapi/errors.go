@@ -56,10 +56,6 @@ func refuse(k node.Kind, format string, args ...any) error {
 
 func invalid(format string, args ...any) error { return refuse(node.Invalid, format, args...) }
 
-func tooNew(what string, since int) error {
-	return refuse(node.NotAcceptable, "Request not acceptable. %s: the minimal required API version should be %s", what, wire.VersionString(since))
-}
-
 // statusOf gives status and text of an error of form A.
 func (r *request) statusOf(err error) (int, string) {
 	var ne *node.Error

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"ferrite/httpapi/internal/openapi"
+	"ferrite/httpapi/internal/param"
 	"ferrite/httpapi/policy"
 	"ferrite/node"
 	"ferrite/node/inventory"
@@ -96,7 +97,7 @@ func (r *request) getsCommonPlan(n *node.Node) bool {
 }
 
 func firmwareJobBody(_ string, args map[string]any, _ any) (any, error) {
-	if err := onlyArgs(args, hardware.UpdateArgs...); err != nil {
+	if err := param.Only(args, hardware.UpdateArgs...); err != nil {
 		return nil, err
 	}
 	if err := hardware.Update(args).Check(); err != nil {
@@ -122,7 +123,7 @@ func retryBody(spec inventory.JobSpec, body string, option any) (string, error) 
 // admitUpdate applies confirm_active to the targets of a firmware job. A dry run goes on to report the refusals by node.
 func (r *request) admitUpdate(spec inventory.JobSpec, body string, targets []inventory.JobTarget, args map[string]any, find func(uuid string) *node.Node) error {
 	var confirmed bool
-	switch err := boolOption(args, "confirm_active", &confirmed); {
+	switch err := param.Bool(args, "confirm_active", &confirmed); {
 	case err != nil:
 		return err
 	case !spec.UpdatesFirmware() && args["confirm_active"] != nil:

@@ -10,6 +10,7 @@ import (
 	"ferrite/deploy/instance"
 	"ferrite/httpapi/internal/loss"
 	"ferrite/httpapi/internal/obstacle"
+	"ferrite/httpapi/internal/param"
 	"ferrite/httpapi/policy"
 	"ferrite/node"
 	"ferrite/node/gate"
@@ -43,7 +44,7 @@ func (f *forecast) read() (err error) {
 		}
 	}
 	f.power.Target = node.PowerState(f.spec.Target)
-	if err := boolOption(f.args, brokenUpdateArg, &f.power.BreaksUpdate); err != nil {
+	if err := param.Bool(f.args, brokenUpdateArg, &f.power.BreaksUpdate); err != nil {
 		return err
 	}
 	f.deployment, err = deploymentIn(f.spec, f.body)

@@ -10,6 +10,7 @@ import (
 	"slices"
 
 	"ferrite/httpapi/internal/openapi"
+	"ferrite/httpapi/internal/param"
 	"ferrite/httpapi/policy"
 	"ferrite/node"
 	"ferrite/node/inventory/wire"
@@ -87,7 +88,7 @@ func setIndicator(r *request) error {
 	if _, err := r.nodeWith("indicators", hasIndicators); err != nil {
 		return err
 	}
-	v, err := needed(args, "state")
+	v, err := param.Needed(args, "state")
 	if err != nil {
 		return err
 	}

@@ -9,6 +9,7 @@ import (
 	"net/url"
 
 	"ferrite/httpapi/internal/loss"
+	"ferrite/httpapi/internal/param"
 	"ferrite/node"
 	"ferrite/node/inventory/selector"
 	"ferrite/node/inventory/wire"
@@ -75,7 +76,7 @@ func endReason(r *request) error {
 	if err != nil {
 		return err
 	}
-	reason, err := neededString(args, "reason")
+	reason, err := param.String(args, "reason")
 	if err != nil {
 		return err
 	}
@@ -137,7 +138,7 @@ func maintenanceJobBody(target string, args map[string]any, _ any) (any, error) 
 	case !ok && args["reason"] != nil:
 		return nil, invalid("Invalid reason: wanted a string, found %s", wire.Shown(args["reason"]))
 	case target == "on":
-		return map[string]any{"reason": reason}, onlyArgs(args, "reason")
+		return map[string]any{"reason": reason}, param.Only(args, "reason")
 	case ok && reason == "":
 		return nil, invalid("Invalid reason: it is empty. Leave it out to end the whole maintenance.")
 	default:
@@ -148,7 +149,7 @@ func maintenanceJobBody(target string, args map[string]any, _ any) (any, error) 
 // endMaintenanceBody is empty, as in Ironic's request, unless the job ends only one reason or the hold of a restore, or also "may be in use".
 func endMaintenanceBody(args map[string]any) (any, error) {
 	if args[restoreHoldArg] == true {
-		return args, onlyArgs(args, restoreHoldArg)
+		return args, param.Only(args, restoreHoldArg)
 	}
 
 	even, isBool := args[evenIfInUseArg].(bool)
@@ -156,7 +157,7 @@ func endMaintenanceBody(args map[string]any) (any, error) {
 		return nil, invalid("Invalid %s: wanted true or false, found %s", evenIfInUseArg, wire.Shown(args[evenIfInUseArg]))
 	}
 
-	err := onlyArgs(args, "reason", evenIfInUseArg)
+	err := param.Only(args, "reason", evenIfInUseArg)
 	if !even && args["reason"] == nil {
 		return nil, err
 	}

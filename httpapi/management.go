@@ -10,6 +10,7 @@ import (
 	"strings"
 
 	"ferrite/httpapi/internal/openapi"
+	"ferrite/httpapi/internal/param"
 	"ferrite/httpapi/policy"
 	"ferrite/node"
 	"ferrite/node/inventory/wire"
@@ -64,12 +65,12 @@ func setBootDevice(r *request) error {
 	if err != nil {
 		return err
 	}
-	device, err := neededString(args, "boot_device")
+	device, err := param.String(args, "boot_device")
 	if err != nil {
 		return err
 	}
 	m := node.SetBootDevice{Device: device}
-	if err := boolOption(args, "persistent", &m.Persistent); err != nil {
+	if err := param.Bool(args, "persistent", &m.Persistent); err != nil {
 		return err
 	}
 	return r.changed(m)

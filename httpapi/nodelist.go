@@ -10,6 +10,7 @@ import (
 
 	"ferrite/httpapi/internal/listcache"
 	"ferrite/httpapi/internal/openapi"
+	"ferrite/httpapi/internal/param"
 	"ferrite/httpapi/policy"
 	"ferrite/internal/text/prose"
 	"ferrite/internal/text/redact"
@@ -149,7 +150,7 @@ func (r *request) nodeFilters() ([]func(*node.Node) bool, error) {
 			continue
 		}
 		if f.since > r.minor() {
-			return nil, tooNew("filter "+a.key, f.since)
+			return nil, param.TooNew("filter "+a.key, f.since)
 		}
 		fn, err := f.parse(r, a.value)
 		if err != nil {

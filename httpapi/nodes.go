@@ -14,6 +14,7 @@ import (
 	"ferrite/httpapi/internal/openapi"
 	"ferrite/httpapi/internal/ops/driverswitch"
 	"ferrite/httpapi/internal/ops/quota"
+	"ferrite/httpapi/internal/param"
 	"ferrite/httpapi/policy"
 	"ferrite/node"
 	"ferrite/node/inventory/wire"
@@ -243,7 +244,7 @@ func (r *request) resetInterfaces(ops []wire.Op) (bool, error) {
 		return false, nil
 	}
 	if r.minor() < 45 {
-		return false, tooNew("reset_interfaces", 45)
+		return false, param.TooNew("reset_interfaces", 45)
 	}
 	reset, err := wire.ParseBool("reset_interfaces", text)
 	if err != nil || !reset {

@@ -14,6 +14,7 @@ import (
 
 	"ferrite/httpapi/internal/listcache"
 	"ferrite/httpapi/internal/openapi"
+	"ferrite/httpapi/internal/param"
 	"ferrite/httpapi/internal/router"
 	"ferrite/node"
 	"ferrite/node/inventory/wire"
@@ -182,7 +183,7 @@ func (r *request) fields(since int) ([]string, error) {
 		return nil, nil
 	}
 	if r.minor() < since {
-		return nil, tooNew("fields", since)
+		return nil, param.TooNew("fields", since)
 	}
 	names := wire.ParseFields(r.args("fields"))
 	if names == nil {

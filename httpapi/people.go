@@ -9,6 +9,7 @@ import (
 
 	"ferrite/httpapi/internal/auth"
 	"ferrite/httpapi/internal/openapi"
+	"ferrite/httpapi/internal/param"
 	"ferrite/httpapi/policy"
 	"ferrite/node"
 )
@@ -87,7 +88,7 @@ func (r *request) changeBlock(action string, change func(ctx context.Context, us
 	if err != nil {
 		return err
 	}
-	user, err := neededString(args, "user")
+	user, err := param.String(args, "user")
 	if err != nil {
 		return err
 	}

@@ -9,6 +9,7 @@ import (
 	"ferrite/httpapi/internal/loss"
 	"ferrite/httpapi/internal/openapi"
 	"ferrite/httpapi/internal/ops/baselinejob"
+	"ferrite/httpapi/internal/param"
 	"ferrite/httpapi/policy"
 	"ferrite/node"
 	"ferrite/node/inventory"
@@ -45,7 +46,7 @@ func showPlan(r *request) error {
 	if err := r.authorizeJob(spec, body); err != nil {
 		return err
 	}
-	text, err := neededString(args, "selector")
+	text, err := param.String(args, "selector")
 	if err != nil {
 		return err
 	}

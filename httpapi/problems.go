@@ -15,6 +15,7 @@ import (
 	"time"
 
 	"ferrite/httpapi/internal/openapi"
+	"ferrite/httpapi/internal/param"
 	"ferrite/httpapi/policy"
 	"ferrite/internal/text/prose"
 	"ferrite/node"
@@ -148,7 +149,7 @@ func editProblems(edit problemEdit) func(*request) error {
 			return errNoRoute
 		}
 		var choice problemChoice
-		if err := decodeKnown("choice of problems", r.ctx.PostBody(), &choice); err != nil {
+		if err := param.DecodeKnown("choice of problems", r.ctx.PostBody(), &choice); err != nil {
 			return err
 		}
 		if len(choice.Note) > health.MaxNote {

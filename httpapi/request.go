@@ -22,6 +22,7 @@ import (
 	"ferrite/httpapi/internal/auth/signouts"
 	"ferrite/httpapi/internal/limits"
 	"ferrite/httpapi/internal/listcache"
+	"ferrite/httpapi/internal/param"
 	"ferrite/httpapi/internal/receipts"
 	"ferrite/httpapi/policy"
 	"ferrite/internal/openstack/keystone"
@@ -146,15 +147,7 @@ func (r *request) allow(names ...string) error {
 			unknown = append(unknown, p.key)
 		}
 	}
-	return unexpected(unknown)
-}
-
-func unexpected(names []string) error {
-	if len(names) == 0 {
-		return nil
-	}
-	slices.Sort(names)
-	return invalid("Unexpected arguments: %s", strings.Join(names, ", "))
+	return param.Unexpected(unknown)
 }
 
 // arguments are query arguments and the members of the JSON body in one namespace, as PUT states and the like have them.
@@ -170,35 +163,7 @@ func (r *request) arguments(names ...string) (map[string]any, error) {
 		}
 		maps.Copy(out, m)
 	}
-	var unknown []string
-	for k := range out {
-		if !slices.Contains(names, k) {
-			unknown = append(unknown, k)
-		}
-	}
-	return out, unexpected(unknown)
-}
-
-// needed returns a required argument.
-func needed(args map[string]any, name string) (any, error) {
-	v, ok := args[name]
-	if !ok {
-		return nil, invalid("Missing mandatory parameter: %s", name)
-	}
-	return v, nil
-}
-
-// neededString returns a required string argument.
-func neededString(args map[string]any, name string) (string, error) {
-	v, err := needed(args, name)
-	if err != nil {
-		return "", err
-	}
-	s, ok := v.(string)
-	if !ok {
-		return "", invalid("Invalid %s: wanted a string, found %s", name, wire.Shown(v))
-	}
-	return s, nil
+	return out, param.Only(out, names...)
 }
 
 // waitContext releases the work slot, and returns the context for a call to the conductors. That does not depend on the request.

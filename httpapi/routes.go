@@ -10,6 +10,7 @@ import (
 	"strings"
 
 	"ferrite/httpapi/internal/openapi"
+	"ferrite/httpapi/internal/param"
 	"ferrite/httpapi/internal/router"
 	"ferrite/httpapi/policy"
 	"ferrite/internal/errcode"
@@ -182,7 +183,7 @@ func (s *Server) match(r *request, segs []string) (*route, error) {
 	case notAllowed:
 		return nil, routing(http.StatusMethodNotAllowed, "", b.Methods()...)
 	case notMine:
-		return nil, tooNew(t.path, t.since)
+		return nil, param.TooNew(t.path, t.since)
 	default:
 		return nil, routing(http.StatusNotFound, t.oldText)
 	}

@@ -16,7 +16,7 @@ import (
 // deploymentSchema requires no image, because a rebuild and an installer need none.
 func deploymentSchema() openapi.Schema { return openapi.Partial[instance.Request]("Deployment") }
 
-// provisionMembers describes provisionArgs, except for the target.
+// provisionMembers describes provisionArgs.
 func provisionMembers() []any {
 	steps := openapi.Array(openapi.Object("interface!", "string", "step!", "string", "args", "object", "priority", "int"))
 	drive := openapi.Schema{"type": []string{"string", "object"}}

@@ -28,5 +28,5 @@ func TestOpenAPIDescribesAllThatAJobTakes(t *testing.T) {
 
 	assert.Len(t, args, len(jobVerbs))
 	assert.ElementsMatch(t, hardware.UpdateArgs, names(args[inventory.JobFirmware]))
-	assert.Subset(t, append(names(args[inventory.JobProvision]), "target"), provisionArgs)
+	assert.Subset(t, names(args[inventory.JobProvision]), provisionArgs)
 }

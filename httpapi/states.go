@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"ferrite/httpapi/internal/openapi"
+	"ferrite/httpapi/internal/param"
 	"ferrite/httpapi/policy"
 	"ferrite/internal/errcode"
 	"ferrite/internal/text/prose"
@@ -72,7 +73,7 @@ func setPower(r *request) error {
 	if err != nil {
 		return err
 	}
-	text, err := neededString(args, "target")
+	text, err := param.String(args, "target")
 	if err != nil {
 		return err
 	}
@@ -91,33 +92,30 @@ func setPower(r *request) error {
 	}
 	// 0 counts as not given here and is refused below (spec power.md section 12).
 	if r.minor() < 27 && (timeout != 0 || target == node.SoftPowerOff || target == node.SoftRebooting) {
-		return tooNew("soft power actions and timeout", 27)
+		return param.TooNew("soft power actions and timeout", 27)
 	}
-	if given && (timeout < 1 || timeout > maxSeconds) {
+	if given && (timeout < 1 || timeout > param.MaxSeconds) {
 		return invalid("timeout has to be an integer of 1 or more seconds, found %s", wire.Shown(limit))
 	}
 	m := node.SetPower{Target: target, Timeout: time.Duration(timeout) * time.Second, FailFlow: r.failsFlows()}
 	if !slices.Contains(powerTargets, target) {
 		return invalid("Invalid power state '%s': wanted one of %s.", wire.Shown(text), prose.OneOf(powerTargets))
 	}
-	if err := boolOption(args, brokenUpdateArg, &m.BreaksUpdate); err != nil {
+	if err := param.Bool(args, brokenUpdateArg, &m.BreaksUpdate); err != nil {
 		return err
 	}
 	r.addStatesReceipt()
 	return r.start(n, m, "/states")
 }
 
-// maxSeconds is the longest accepted timeout: a year.
-const maxSeconds = 366 * 24 * 3600
-
 // wholeSeconds reads a number of seconds; a fraction is cut off (spec power.md section 12).
 func wholeSeconds(name string, v any) (int64, error) {
 	switch v := v.(type) {
 	case float64:
-		if v >= -maxSeconds-1 && v < maxSeconds+1 {
+		if v >= -param.MaxSeconds-1 && v < param.MaxSeconds+1 {
 			return int64(v), nil
 		}
-		return maxSeconds + 1, nil // out of range either way
+		return param.MaxSeconds + 1, nil // out of range either way
 	case string:
 		if i, err := strconv.ParseInt(v, 10, 64); err == nil {
 			return i, nil
@@ -126,19 +124,19 @@ func wholeSeconds(name string, v any) (int64, error) {
 	return 0, invalid("Expected an integer for %s: %s", name, wire.Shown(v))
 }
 
-// provisionArgs are the arguments of PUT states/provision.
+// provisionArgs are the arguments of PUT states/provision besides its target.
 var provisionArgs = []string{
-	"target", "configdrive", "clean_steps", "deploy_steps", "rescue_password", "disable_ramdisk", "service_steps", "runbook",
+	"configdrive", "clean_steps", "deploy_steps", "rescue_password", "disable_ramdisk", "service_steps", "runbook",
 }
 
 // setProvision checks in the order of spec fsm.json request_check_order; package node checks the FSM. If an argument is wrong and the FSM
 // would refuse too, the refusal is left to the FSM: both are 400.
 func setProvision(r *request) error {
-	args, err := r.arguments(provisionArgs...)
+	args, err := r.arguments(append([]string{"target"}, provisionArgs...)...)
 	if err := cmp.Or(r.checkBesideDrive(args), err); err != nil {
 		return err
 	}
-	target, err := neededString(args, "target")
+	target, err := param.String(args, "target")
 	if err != nil {
 		return err
 	}
@@ -153,7 +151,7 @@ func (r *request) provision(target string, args map[string]any) error {
 	}
 	since, known := node.VerbSince(target, "")
 	if known && since > r.minor() {
-		return tooNew("target "+target, since)
+		return param.TooNew("target "+target, since)
 	}
 	if n.Maintenance && node.ArgumentsOf(target) == node.FlowDeploy {
 		return r.refuseInMaintenance(n, target)
@@ -174,7 +172,7 @@ func (r *request) provision(target string, args map[string]any) error {
 		return err
 	}
 	if since, _ := node.VerbSince(target, n.ProvisionState); since > r.minor() {
-		return tooNew("target "+target+" in state "+string(n.ProvisionState), since)
+		return param.TooNew("target "+target+" in state "+string(n.ProvisionState), since)
 	}
 	if err := r.authorizeChildSteps(n, m); err != nil {
 		return err
@@ -230,7 +228,7 @@ func setConsole(r *request) error {
 	if err != nil {
 		return err
 	}
-	v, err := needed(args, "enabled")
+	v, err := param.Needed(args, "enabled")
 	if err != nil {
 		return err
 	}
@@ -267,7 +265,7 @@ func (r *request) bootSetting(read func(any) (node.Msg, error)) error {
 	if err != nil {
 		return err
 	}
-	v, err := needed(args, "target")
+	v, err := param.Needed(args, "target")
 	if err != nil {
 		return err
 	}

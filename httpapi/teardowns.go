@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"ferrite/httpapi/internal/openapi"
+	"ferrite/httpapi/internal/param"
 	"ferrite/httpapi/policy"
 	"ferrite/node"
 )
@@ -79,7 +80,7 @@ func liftTeardownLimit(r *request) error {
 	}
 	args, err := r.arguments("allow", "period")
 	allow, period := 0, defaultAllowancePeriod
-	if err := cmp.Or(err, intOption(args, "allow", 0, maxAllowance, &allow), secondsOption(args, "period", &period)); err != nil {
+	if err := cmp.Or(err, param.Int(args, "allow", 0, maxAllowance, &allow), param.Seconds(args, "period", &period)); err != nil {
 		return err
 	}
 	before := limit.Status()

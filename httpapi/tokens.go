@@ -14,6 +14,7 @@ import (
 	"ferrite/httpapi/internal/auth"
 	"ferrite/httpapi/internal/auth/apitoken"
 	"ferrite/httpapi/internal/openapi"
+	"ferrite/httpapi/internal/param"
 	"ferrite/httpapi/policy"
 	"ferrite/httpapi/tokentext"
 	"ferrite/internal/text/prose"
@@ -89,8 +90,8 @@ func createToken(r *request, desk auth.TokenDesk) error {
 
 // parseToken reads the description of a new token. Without a project it has the scope of its creator.
 func parseToken(args map[string]any, ownProject string) (t apitoken.Token, err error) {
-	name, errName := neededString(args, "name")
-	role, errRole := neededString(args, "role")
+	name, errName := param.String(args, "name")
+	role, errRole := param.String(args, "role")
 	project, errProject := projectOption(args)
 	if err := cmp.Or(errName, errRole, errProject); err != nil {
 		return t, err

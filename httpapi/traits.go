@@ -7,6 +7,7 @@ import (
 	"net/http"
 
 	"ferrite/httpapi/internal/openapi"
+	"ferrite/httpapi/internal/param"
 	"ferrite/httpapi/policy"
 	"ferrite/node"
 	"ferrite/node/inventory/wire"
@@ -44,7 +45,7 @@ func (r *request) traits() ([]string, error) {
 	if err != nil {
 		return nil, err
 	}
-	v, err := needed(args, "traits")
+	v, err := param.Needed(args, "traits")
 	if err != nil {
 		return nil, err
 	}

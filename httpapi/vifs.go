@@ -10,6 +10,7 @@ import (
 
 	"ferrite/bmc"
 	"ferrite/httpapi/internal/openapi"
+	"ferrite/httpapi/internal/param"
 	"ferrite/httpapi/policy"
 	"ferrite/internal/errcode"
 	"ferrite/node"
@@ -56,7 +57,7 @@ func attachVIF(r *request) error {
 		switch {
 		case body[f.key] == nil:
 		case f.since > r.minor():
-			return tooNew(f.key, f.since)
+			return param.TooNew(f.key, f.since)
 		case !ok:
 			return invalid("Schema error for vif: %s: wanted a string, found %s", f.key, wire.Shown(body[f.key]))
 		default:

@@ -12,6 +12,7 @@ import (
 	"strings"
 
 	"ferrite/httpapi/internal/openapi"
+	"ferrite/httpapi/internal/param"
 	"ferrite/httpapi/policy"
 	"ferrite/node"
 	"ferrite/node/inventory/wire"
@@ -102,13 +103,13 @@ func (r *request) mediaToAttach() (m node.AttachMedia, err error) {
 	if err != nil {
 		return m, err
 	}
-	if m.Device, err = neededString(args, "device_type"); err != nil {
+	if m.Device, err = param.String(args, "device_type"); err != nil {
 		return m, err
 	}
 	if m.Device, err = choice("device_type", m.Device, node.MediaDevices); err != nil {
 		return m, err
 	}
-	if m.URL, err = neededString(args, "image_url"); err != nil {
+	if m.URL, err = param.String(args, "image_url"); err != nil {
 		return m, err
 	}
 	if len(m.URL) > maxMediaURL {
