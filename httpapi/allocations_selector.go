@@ -6,6 +6,7 @@ package httpapi
 import (
 	"math/rand/v2"
 
+	"ferrite/httpapi/internal/ops"
 	"ferrite/node"
 	"ferrite/node/inventory"
 	"ferrite/node/inventory/wire"
@@ -31,7 +32,7 @@ func selectForAllocation(r *request, x *inventory.Allocation) error {
 	}
 
 	found := candidatesWhere(r.s.cfg.Store, x.CandidateNodes, func(n *node.Node) bool {
-		return node.Free(n) && x.Suits(n) && finds(r.who, n) && matches(n)
+		return node.Free(n) && x.Suits(n) && ops.Finds(r.who, n) && matches(n)
 	})
 	x.Selected = append(x.Selected, found[:min(len(found), maxSelected)]...)
 	return nil

@@ -4,7 +4,6 @@
 package httpapi
 
 import (
-	"cmp"
 	"net/http"
 	"strings"
 
@@ -22,14 +21,19 @@ func (s *Server) audit(r *request) {
 		return
 	}
 	more, _ := r.ctx.UserValue(auditKey{}).([]any)
-	line := ops.Line{Method: r.method(), Path: r.loggedPath(), Node: r.node, Status: r.ctx.Response.StatusCode(), Told: more}
-	r.auditLine(auditFields(line, r.id, r.global)...)
+	r.auditChange(ops.Line{Method: r.method(), Path: r.loggedPath(), Node: r.node, Status: r.ctx.Response.StatusCode(), Told: more})
 }
 
-// auditFields returns the keys and values that describe a change.
-func auditFields(l ops.Line, id, globalID string) []any {
-	fields := []any{"method", l.Method, "path", l.Path, "node", l.Node, "status", l.Status, "request_id", id, "global_request_id", globalID}
-	return append(fields, l.Told...)
+func (r *request) auditChange(l ops.Line) { r.s.site.LogChange(r.sender(), r.remote(), l) }
+
+// auditLine logs what the caller did.
+func (r *request) auditLine(what ...any) { r.s.site.Log(r.sender(), r.remote(), what...) }
+
+func (r *request) remote() string {
+	if r.job != nil {
+		return "0.0.0.0:0"
+	}
+	return r.ctx.RemoteAddr().String()
 }
 
 // loggedPath is the path without credentials. What people paste in place of a token's name may be a secret of any kind.
@@ -42,27 +46,6 @@ func (r *request) loggedPath() string {
 		return before + tokens + "******"
 	}
 	return tokentext.Mask(path)
-}
-
-// auditLine logs what the caller did.
-func (r *request) auditLine(what ...any) {
-	for i, value := range what {
-		if text, ok := value.(string); ok {
-			what[i] = tokentext.Mask(text)
-		}
-	}
-	line := []any{"user", cmp.Or(r.user, "anonymous")}
-	if r.userID != "" {
-		line = append(line, "user_id", r.userID)
-	}
-	if r.via.Token != "" {
-		line = append(line, "creator", r.via.Creator)
-	}
-	remote := "0.0.0.0:0"
-	if r.job == nil {
-		remote = r.ctx.RemoteAddr().String()
-	}
-	r.s.cfg.Audit.Info("audit", append(append(line, "remote", remote), what...)...)
 }
 
 // auditKey is the key under which a request stores extra fields for its audit line.

@@ -8,10 +8,10 @@ import (
 	"context"
 	"net/http"
 	"slices"
-	"time"
 
 	"ferrite/httpapi/internal/nodefields"
 	"ferrite/httpapi/internal/openapi"
+	"ferrite/httpapi/internal/ops"
 	"ferrite/httpapi/internal/ops/baselinejob"
 	"ferrite/httpapi/internal/param"
 	"ferrite/httpapi/policy"
@@ -27,8 +27,7 @@ import (
 type Baselines interface {
 	nodefields.Baselines
 	baselinejob.Source
-	Ready() bool
-	Await(ctx context.Context) error
+	ops.Drift
 	ChangedAt() node.Rev
 	Put(ctx context.Context, b *baseline.Baseline, replace bool) error
 	Delete(ctx context.Context, name string) error
@@ -134,7 +133,7 @@ func showDrift(r *request) error {
 	}
 	_, matches, err := r.parseSelector(text)
 	if err == nil {
-		err = awaitDrift(r.s.cfg.Baselines, r.waitContext)
+		err = r.caller().AwaitDrift()
 	}
 	if err != nil {
 		return err
@@ -176,29 +175,8 @@ func (s *Server) firmwareWorkOf(spec inventory.JobSpec, body string) firmwareWor
 	return hardware.UpdateOf(spec, body)
 }
 
-func (s *Server) baselineCreator(who policy.Principal, wait waiter) baselinejob.Creator {
-	return baselinejob.Creator{Source: s.cfg.Baselines, Who: who, Find: s.cfg.Store.Node, Await: func() error { return awaitDrift(s.cfg.Baselines, wait) }}
-}
-
-// waiter gives up a request's place among those that are served, and returns its deadline.
-type waiter func() (context.Context, context.CancelFunc)
-
-// driftField needs awaitDrift, as a term and as a column.
-const driftField = "drift"
-
-// driftWait leaves a request most of its time for its own work.
-const driftWait = 30 * time.Second
-
-// awaitDrift comes before a request asks for the drift of many nodes, which would otherwise read their records without a deadline.
-func awaitDrift(baselines Baselines, wait waiter) error {
-	if baselines == nil || baselines.Ready() {
-		return nil
-	}
-	ctx, cancel := wait()
-	defer cancel()
-	ctx, stop := context.WithTimeout(ctx, driftWait)
-	defer stop()
-	return baselines.Await(ctx)
+func (r *request) baselineCreator() baselinejob.Creator {
+	return baselinejob.Creator{Source: r.s.cfg.Baselines, Who: r.who, Find: r.s.cfg.Store.Node, Await: r.caller().AwaitDrift}
 }
 
 // baselinesChangedAt returns the watch.Topic.ChangedAt of some valid selectors.

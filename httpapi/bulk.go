@@ -197,7 +197,7 @@ func (r *request) prepareJob(job *inventory.Job, body string, args map[string]an
 }
 
 func (r *request) startJob(job *inventory.Job, body string, targets []inventory.JobTarget, args map[string]any) error {
-	body, targets, err := r.s.baselineCreator(r.who, r.waitContext).Prepare(&job.Spec, body, targets)
+	body, targets, err := r.baselineCreator().Prepare(&job.Spec, body, targets)
 	if err != nil {
 		return err
 	}

@@ -10,6 +10,7 @@ import (
 	"sync"
 
 	"ferrite/httpapi/internal/loss"
+	"ferrite/httpapi/internal/ops"
 	"ferrite/httpapi/internal/param"
 	"ferrite/internal/errcode"
 	"ferrite/node"
@@ -79,7 +80,7 @@ func (r *request) silentAmong(nodes []*node.Node) map[string]bool {
 
 	var mu sync.Mutex // guards silent
 	meta := node.Meta{RequestID: r.global, Minor: r.minor(), Rank: r.rank()}
-	askOwners(r.s.cfg.Commands, meta, byOwner, node.GetConfirmed{Silent: true}, func(_ []string, reply node.Confirmed) {
+	ops.AskOwners(r.s.cfg.Commands, meta, byOwner, node.GetConfirmed{Silent: true}, func(_ []string, reply node.Confirmed) {
 		mu.Lock()
 		defer mu.Unlock()
 		for _, uuid := range reply.Silent {

@@ -162,7 +162,7 @@ func (s *Server) SendJobRequest(ctx context.Context, job *inventory.Job, body st
 		}
 		if !job.Spec.DryRun {
 			r.tell("job", job.UUID)
-			requestOrigin{r}.Audit(ops.Line{Method: r.route.method, Path: path, Node: r.node, Status: status, Told: r.job.told})
+			r.auditChange(ops.Line{Method: r.route.method, Path: path, Node: r.node, Status: status, Told: r.job.told})
 		}
 	}()
 	r.view.Conductor = s.cfg.Members.OwnerOf
@@ -180,7 +180,7 @@ func (s *Server) SendJobRequest(ctx context.Context, job *inventory.Job, body st
 	if err == nil {
 		return status, nil
 	}
-	refusal = &node.Error{Kind: node.Internal, Code: codeOf(err)}
+	refusal = &node.Error{Kind: node.Internal, Code: ops.CodeOf(err)}
 	if cause, ok := errors.AsType[*node.Error](err); ok {
 		refusal.Kind, refusal.InTransition, refusal.Limit = cause.Kind, cause.InTransition, cause.Limit
 	}
@@ -202,7 +202,7 @@ func (r *request) handleIfSelected(spec inventory.JobSpec, body string, target i
 	if terms == "" && !spec.UpdatesFirmware() && !spec.Counted() {
 		return r.handleForJob(spec, body)
 	}
-	_, matches, err := selectorFor(r.s.fieldsFor(r.who), "* "+terms)
+	_, matches, err := ops.SelectorFor(r.s.site.FieldsFor(r.who), "* "+terms)
 	if err != nil {
 		return 0, err
 	}

@@ -4,7 +4,6 @@
 package httpapi
 
 import (
-	"cmp"
 	"context"
 
 	"ferrite/httpapi/internal/ops"
@@ -16,32 +15,32 @@ import (
 func (s *Server) newSite() *ops.Site {
 	c := &s.cfg
 	return &ops.Site{
-		Commands: c.Commands, Reader: c.Store, Hardware: c.Hardware, Drives: c.Store, Preflight: c.Preflight,
-		Images: namedimages.Catalog{Store: c.Store}, Quota: s.quota, Served: c.Members.Served, AutoCleans: c.AutoCleans,
-		URLHosts: c.Guards.URLHosts, OwnAddresses: c.Guards.OwnAddresses, CommandWait: c.CommandWait, FailFlows: c.FailFlows,
+		Commands: c.Commands, Store: c.Store, Replica: s.replica, Hardware: c.Hardware, Members: c.Members, Preflight: c.Preflight,
+		Images: namedimages.Catalog{Store: c.Store}, Quota: s.quota, Lookups: c.Lookups, Drift: c.Baselines, Audit: c.Audit,
+		Obstacles: s.obstacleViewer, AutoCleans: c.AutoCleans, URLHosts: c.Guards.URLHosts, OwnAddresses: c.Guards.OwnAddresses,
+		CommandWait: c.CommandWait, FailFlows: c.FailFlows, NameRequesters: c.NameRequesters,
 	}
 }
 
 // caller returns the sender of the request, for package ops.
 func (r *request) caller() ops.Caller {
 	_, meta := r.meta()
-	return ops.Caller{Site: r.s.site, Origin: requestOrigin{r}, Who: r.who, Token: r.token, Calls: r.calls, Meta: meta}
+	return ops.Caller{Site: r.s.site, Origin: requestOrigin{r}, From: r.sender(), Who: r.who, Token: r.token, Calls: r.calls, Meta: meta}
+}
+
+func (r *request) sender() ops.Sender {
+	return ops.Sender{User: r.user, UserID: r.userID, Via: r.via, RequestID: r.id, GlobalID: r.global}
 }
 
 // meta returns the context and the metadata of the request's messages.
 func (r *request) meta() (context.Context, node.Meta) {
-	return r.job.decorate(node.Meta{
-		By: r.user, Caller: r.callerNumber(), RequestID: r.global, Minor: r.minor(), Rank: r.rank(), If: r.forwardedPrecondition(),
-		Batch: r.inBatch(), Receipt: r.receipt, Requester: r.requester(),
-	})
-}
-
-// requester returns the caller as notifications name it.
-func (r *request) requester() node.Requester {
-	if !r.s.cfg.NameRequesters {
-		return node.Requester{}
+	var address string
+	if r.job == nil {
+		address = string(r.ctx.RemoteIP())
 	}
-	return node.Requester{User: cmp.Or(r.userID, r.user), Project: cmp.Or(r.who.Project, r.who.Home.Project)}
+	meta := r.s.site.MetaOf(r.sender(), r.who, address)
+	meta.Minor, meta.Rank, meta.If, meta.Batch, meta.Receipt = r.minor(), r.rank(), r.forwardedPrecondition(), r.inBatch(), r.receipt
+	return r.job.decorate(meta)
 }
 
 // do hands a message to the owner of a node.
@@ -59,15 +58,3 @@ type requestOrigin struct{ r *request }
 
 func (o requestOrigin) Leave()           { o.r.leave() }
 func (o requestOrigin) Tell(args ...any) { o.r.tell(args...) }
-
-func (o requestOrigin) Audit(l ops.Line) {
-	if l.Err != nil {
-		l.Status, _ = o.r.statusOf(l.Err)
-	}
-	o.r.auditLine(auditFields(l, o.r.id, o.r.global)...)
-}
-
-func (o requestOrigin) Refresh() error {
-	_, err := o.r.s.replica.Confirm(o.r.id, false, false)
-	return err
-}

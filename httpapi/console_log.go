@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"ferrite/console/stream"
+	"ferrite/httpapi/internal/ops"
 	"ferrite/internal/errcode"
 	"ferrite/node"
 	"ferrite/node/inventory/wire"
@@ -120,7 +121,7 @@ func listConsoles(ctx context.Context, r *request) error {
 	var nodes []*node.Node
 	r.s.cfg.Store.Nodes(nil, func(n *node.Node) bool {
 		hasOutput := (n.ConsoleEnabled || !q.Since.IsZero()) && r.s.cfg.HasSerialLine(n)
-		readable := hasOutput && finds(r.who, n) && r.route.rule.Allows(r.who, targetOf(n))
+		readable := hasOutput && ops.Finds(r.who, n) && r.route.rule.Allows(r.who, targetOf(n))
 		if readable && selected(n) {
 			nodes = append(nodes, n)
 		}

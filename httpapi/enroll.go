@@ -100,7 +100,7 @@ func enrollMachines(r *request) error {
 		if err != nil {
 			status, text = r.statusOf(err)
 			m.Error = text
-			m.Code = codeOf(err)
+			m.Code = ops.CodeOf(err)
 			m.Retry = errcode.RetryOf(m.Code)
 		}
 		for _, warning := range warnings {
@@ -182,7 +182,7 @@ func enrollMachine(r *request) error {
 	outcome, err := r.arrive(a)
 	if err != nil {
 		outcome.Status, outcome.Error = r.statusOf(err)
-		outcome.Code = codeOf(err)
+		outcome.Code = ops.CodeOf(err)
 		outcome.Retry = errcode.RetryOf(outcome.Code)
 	}
 	return r.document(outcome)

@@ -9,6 +9,7 @@ import (
 
 	"github.com/google/uuid"
 
+	"ferrite/httpapi/internal/ops"
 	"ferrite/httpapi/internal/router"
 	"ferrite/httpapi/policy"
 	"ferrite/node"
@@ -72,6 +73,13 @@ func (g registry) TakeTold() []any {
 	told, _ := g.r.ctx.UserValue(auditKey{}).([]any)
 	g.r.ctx.RemoveUserValue(auditKey{})
 	return told
+}
+
+func (g registry) Audit(l ops.Line) {
+	if l.Err != nil {
+		l.Status, _ = g.r.statusOf(l.Err)
+	}
+	g.r.auditChange(l)
 }
 
 // checkNew makes those checks of a new resource that do not need its node.

@@ -5,7 +5,6 @@ package httpapi
 
 import (
 	"bytes"
-	"context"
 	"errors"
 	"fmt"
 	"net/http"
@@ -13,31 +12,12 @@ import (
 	"strings"
 
 	"ferrite/httpapi/internal/limits"
+	"ferrite/httpapi/internal/ops"
 	"ferrite/httpapi/tokentext"
 	"ferrite/internal/errcode"
 	"ferrite/node"
 	"ferrite/node/inventory/wire"
-	"ferrite/persistence"
 )
-
-// statuses maps error kinds to HTTP statuses.
-var statuses = map[node.Kind]int{
-	node.Invalid:       http.StatusBadRequest,
-	node.Unsupported:   http.StatusBadRequest,
-	node.Forbidden:     http.StatusForbidden,
-	node.NotFound:      http.StatusNotFound,
-	node.NoHost:        http.StatusNotFound, // 400 where the request names driver or group: route.noHost
-	node.NotAcceptable: http.StatusNotAcceptable,
-	node.Exists:        http.StatusConflict,
-	node.Conflict:      http.StatusConflict,
-	node.Locked:        http.StatusConflict,
-	node.Stale:         http.StatusConflict,
-	node.Internal:      http.StatusInternalServerError,
-	node.Quarantined:   http.StatusInternalServerError,
-	node.Unavailable:   http.StatusServiceUnavailable,
-
-	node.PreconditionFailed: http.StatusPreconditionFailed,
-}
 
 // routing returns an error of form B: the path, method or version as such is wrong.
 func routing(status int, text string, allowed ...string) error {
@@ -58,47 +38,14 @@ func invalid(format string, args ...any) error { return refuse(node.Invalid, for
 
 // statusOf gives status and text of an error of form A.
 func (r *request) statusOf(err error) (int, string) {
-	var ne *node.Error
-	var taken *persistence.NotUnique
-	switch {
-	case errors.As(err, &ne):
-		status, ok := statuses[ne.Kind]
-		if !ok {
-			status = http.StatusInternalServerError
-		}
-		if ne.Kind == node.NoHost && r.route != nil && r.route.noHost != 0 {
-			status = r.route.noHost
-		}
-		return status, ne.Error()
-	case errors.As(err, &taken):
-		return http.StatusConflict, taken.Error()
-	case errors.Is(err, persistence.ErrTooBig):
-		return http.StatusBadRequest, err.Error()
-	case errors.Is(err, persistence.ErrVersionTooLow):
-		return http.StatusConflict, err.Error()
-	case errors.Is(err, context.DeadlineExceeded), errors.Is(err, context.Canceled):
-		return http.StatusServiceUnavailable, "The request could not be carried out in time: its outcome is not known. Read the node, then try again."
-	case errors.Is(err, persistence.ErrDiskLow):
-		return http.StatusServiceUnavailable, "conductor " + r.s.cfg.Members.Self() + ": " + err.Error()
-	case errors.Is(err, persistence.ErrNoQuorum), errors.Is(err, persistence.ErrUnknown), errors.Is(err, persistence.ErrClosed):
-		return http.StatusServiceUnavailable, err.Error()
-	default:
-		return http.StatusInternalServerError, err.Error()
+	if r.route == nil {
+		return r.s.site.StatusOf(err, 0)
 	}
+	return r.s.site.StatusOf(err, r.route.noHost)
 }
 
 // outcomeHeaders say in a 503 what became of the request.
 var outcomeHeaders = map[node.Outcome]string{node.NotDone: "Ferrite-Unchanged", node.NotKnown: "Ferrite-Outcome-Unknown"}
-
-func outcomeOf(err error) node.Outcome {
-	if e, ok := errors.AsType[*node.Error](err); ok {
-		return e.Outcome
-	}
-	if errors.Is(err, context.DeadlineExceeded) || errors.Is(err, context.Canceled) {
-		return node.NotKnown
-	}
-	return persistence.OutcomeOf(err)
-}
 
 // Bounds of an error's text, in bytes.
 const (
@@ -142,7 +89,7 @@ func (r *request) fail(err error) {
 		}
 	case http.StatusServiceUnavailable:
 		e.RetryAfter = limits.RetryAfter(r.rank(), e.Ahead)
-		if name := outcomeHeaders[outcomeOf(err)]; name != "" {
+		if name := outcomeHeaders[ops.OutcomeOf(err)]; name != "" {
 			r.header(name, "1")
 		}
 	case http.StatusInternalServerError:
@@ -155,7 +102,7 @@ func (r *request) fail(err error) {
 	}
 
 	e.Text = shortened(e.Text)
-	code := codeOf(err)
+	code := ops.CodeOf(err)
 	setCode(r.ctx, code)
 	r.ctx.Response.Header.Add("Vary", "Accept")
 	if r.acceptsDetails() {

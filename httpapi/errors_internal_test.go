@@ -10,6 +10,7 @@ import (
 
 	"github.com/stretchr/testify/assert"
 
+	"ferrite/httpapi/internal/ops"
 	"ferrite/node"
 	"ferrite/persistence"
 )
@@ -22,6 +23,6 @@ func TestA503SaysWhatBecameOfTheRequest(t *testing.T) {
 		&node.Error{Kind: node.Unavailable, Outcome: node.NotKnown}:    "Ferrite-Outcome-Unknown",
 		&node.Error{Kind: node.Unavailable, Limit: node.TeardownLimit}: "",
 	} {
-		assert.Equal(t, want, outcomeHeaders[outcomeOf(err)], "%#v", err)
+		assert.Equal(t, want, outcomeHeaders[ops.OutcomeOf(err)], "%#v", err)
 	}
 }

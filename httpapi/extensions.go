@@ -4,11 +4,11 @@
 package httpapi
 
 import (
-	"context"
 	"slices"
 	"sync"
 	"time"
 
+	"ferrite/httpapi/internal/ops"
 	"ferrite/node"
 	"ferrite/node/inventory/wire"
 )
@@ -24,12 +24,6 @@ func (r *request) nodeFields(names []string) ([]*wire.Field[node.Node], error) {
 	fields, err := chosen(wire.Nodes, names, r.minor())
 	return append(slices.Clip(fields), more...), err
 }
-
-// confirmedWait is how long a response waits for data that only the nodes' owners have.
-const confirmedWait = 500 * time.Millisecond
-
-// confirmedAtOnce bounds the nodes in one call to an owner. The reply takes about 80 bytes per node, 250 with health.
-const confirmedAtOnce = 10_000
 
 // hearsay holds the data that conductors have reported about their nodes.
 type hearsay struct {
@@ -94,30 +88,10 @@ func (r *request) askConfirmed(nodes []*node.Node, fields []*wire.Field[node.Nod
 	if len(others) > 0 {
 		r.leave()
 		meta := node.Meta{RequestID: r.global, Minor: r.minor(), Rank: r.rank()}
-		askOwners(r.s.cfg.Commands, meta, others, node.GetConfirmed{Health: health}, known.told)
+		ops.AskOwners(r.s.cfg.Commands, meta, others, node.GetConfirmed{Health: health}, known.told)
 	}
 	r.view.Confirmed = func(uuid string) time.Time { return known.at[uuid] }
 	r.view.Health = func(uuid string) *node.Health { return known.health[uuid] }
-}
-
-// askOwners sends a question to each owner about its nodes, and waits for the replies. told may be called from several goroutines.
-func askOwners(commands Commands, meta node.Meta, byOwner map[string][]string, q node.GetConfirmed, told func(asked []string, reply node.Confirmed)) {
-	ctx, cancel := context.WithTimeout(context.Background(), confirmedWait)
-	defer cancel()
-	var wg sync.WaitGroup
-	for _, uuids := range byOwner {
-		for part := range slices.Chunk(uuids, confirmedAtOnce) {
-			q := q
-			q.Nodes = part[1:]
-			wg.Go(func() {
-				reply, err := commands.Do(ctx, part[0], meta, q)
-				if confirmed, ok := reply.(node.Confirmed); ok && err == nil {
-					told(part, confirmed)
-				}
-			})
-		}
-	}
-	wg.Wait()
 }
 
 // extensions splits the requested names into extension fields and the rest.

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"ferrite/httpapi/internal/openapi"
+	"ferrite/httpapi/internal/ops"
 	"ferrite/httpapi/internal/param"
 	"ferrite/httpapi/policy"
 	"ferrite/node"
@@ -72,7 +73,7 @@ func showFleetFirmware(r *request) error {
 		return r.s.updates.Reason(n, now, anyUpdate.refusal)
 	}
 	r.s.cfg.Store.Nodes(nil, func(n *node.Node) bool {
-		if t := targetOf(n); finds(r.who, n) && getFirmware.Allows(r.who, t) && matches(n) { // A2
+		if t := targetOf(n); ops.Finds(r.who, n) && getFirmware.Allows(r.who, t) && matches(n) { // A2
 			census.Add(n, getInventory.Allows(r.who, t))
 		}
 		return true

@@ -12,6 +12,7 @@ import (
 	"slices"
 
 	"ferrite/httpapi/internal/openapi"
+	"ferrite/httpapi/internal/ops"
 	"ferrite/httpapi/internal/watch"
 	"ferrite/httpapi/policy"
 	"ferrite/node"
@@ -46,8 +47,8 @@ func fleetRoutes() []route {
 // showFleet is GET /v1/x/fleet (P6): all nodes as columns, with the revision at which a watch continues.
 func showFleet(r *request) error {
 	fields, keep, err := r.fleetQuery()
-	if err == nil && getBaseline.AllowsAll(r.who) && slices.Contains(wire.Nodes.Names(fields), driftField) {
-		err = awaitDrift(r.s.cfg.Baselines, r.waitContext)
+	if err == nil && getBaseline.AllowsAll(r.who) && slices.Contains(wire.Nodes.Names(fields), ops.DriftField) {
+		err = r.caller().AwaitDrift()
 	}
 	if err != nil {
 		return err
@@ -103,7 +104,7 @@ func (r *request) fleetQuery(more ...string) (fields []*wire.Field[node.Node], k
 	if err != nil {
 		return nil, nil, err
 	}
-	fields, err = wire.Columns(r.args("fields"), r.s.fieldsFor(r.who).Column, r.s.cfg.Place...)
+	fields, err = wire.Columns(r.args("fields"), r.s.site.FieldsFor(r.who).Column, r.s.cfg.Place...)
 	return fields, keep, err
 }
 

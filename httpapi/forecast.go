@@ -54,7 +54,7 @@ func (f *forecast) read() (err error) {
 	f.firmware = f.r.s.firmwareWorkOf(f.spec, f.body)
 	single, _ := f.r.s.jobRoute(f.spec, "{node}")
 	f.rule = single.rule
-	f.viewer = f.r.obstacleViewer()
+	f.viewer = f.r.s.obstacleViewer(f.r.who)
 	return nil
 }
 

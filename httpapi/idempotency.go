@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"ferrite/deploy/instance"
+	"ferrite/httpapi/internal/ops"
 	"ferrite/httpapi/internal/receipts"
 	"ferrite/node"
 	"ferrite/node/inventory/wire"
@@ -97,7 +98,7 @@ func (r *request) handleOnce() error {
 	}
 
 	refusal := r.handle()
-	if refusal == nil || outcomeOf(refusal) != node.NotStated {
+	if refusal == nil || ops.OutcomeOf(refusal) != node.NotStated {
 		return refusal
 	}
 
@@ -128,7 +129,7 @@ func (r *request) storeRefusal(refusal error) error {
 	if !isVerdict || !r.s.has(clusterversion.KeyedRefusals) {
 		return nil
 	}
-	return r.storeAlone(r.key.Refusal(e.Status, codeOf(refusal), shortened(e.Text)))
+	return r.storeAlone(r.key.Refusal(e.Status, ops.CodeOf(refusal), shortened(e.Text)))
 }
 
 // replayOrRefuse answers a caller whom the policy refuses. A lessee's teardown hides the node from its own repeat.

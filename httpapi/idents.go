@@ -77,22 +77,13 @@ func (r *request) jsonStem(segment string) (string, bool) {
 }
 
 func (r *request) lookupNode(ident string) *node.Node {
-	uuid := strings.ToLower(ident)
-	if !wire.IsUUID(ident) {
-		if !r.knowsNames() {
-			return nil
-		}
-		k, ok := r.s.cfg.Store.Holder("name/" + ident)
-		if !ok || k.Kind != persistence.KindNode {
-			return nil
-		}
-		uuid = k.ID
-	}
-	n, ok := r.s.cfg.Store.Node(uuid)
-	if !ok || !r.sees(n) {
+	if !r.knowsNames() && !wire.IsUUID(ident) {
 		return nil
 	}
-	r.node = n.UUID
+	n := r.s.site.Lookup(r.who, ident)
+	if n != nil {
+		r.node = n.UUID
+	}
 	return n
 }
 

@@ -8,7 +8,6 @@ import (
 	"slices"
 
 	"ferrite/httpapi/internal/limits"
-	"ferrite/internal/sched/fair"
 	"ferrite/node"
 )
 
@@ -37,14 +36,6 @@ func (r *request) rank() node.Rank {
 		return node.RankRecord
 	}
 	return r.route.rank
-}
-
-// callerNumber distinguishes clients for their turns under overload (Q1). The address counts too, because many share a user or have none.
-func (r *request) callerNumber() uint32 {
-	if r.job != nil {
-		return fair.Caller(r.user, r.via.Token, "")
-	}
-	return fair.Caller(r.user, r.via.Token, string(r.ctx.RemoteIP()))
 }
 
 // leave releases the request's work slot before it waits for something else.

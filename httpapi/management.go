@@ -87,13 +87,9 @@ func (r *request) changed(m node.Msg) error {
 
 // submit hands a message to the owner of n and answers with a status and no body.
 func (r *request) submit(n *node.Node, m node.Msg, status int) error {
-	release, err := r.caller().ReserveForCommand(n, m)
-	if err != nil {
-		return err
-	}
-	defer release()
-
-	if _, err := r.do(n.UUID, m); err != nil {
+	r.node = n.UUID
+	ctx, _ := r.meta()
+	if err := r.caller().Command(ctx, n, m); err != nil {
 		return err
 	}
 	r.empty(status)

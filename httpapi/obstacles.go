@@ -31,25 +31,25 @@ func obstacleRoutes() []route {
 
 // listObstacles is GET /v1/x/nodes/{node}/obstacles (P6).
 func listObstacles(r *request, n *node.Node) error {
-	return r.document(r.obstacleViewer().List(n))
+	return r.document(r.s.obstacleViewer(r.who).List(n))
 }
 
 // obstacleViewer reads once what concerns the whole cluster. Any refusal reveals that there is doubt or a tripped limit, but their
 // times are only for those who may read their records (A2).
-func (r *request) obstacleViewer() *obstacle.Viewer {
+func (s *Server) obstacleViewer(who policy.Principal) *obstacle.Viewer {
 	v := &obstacle.Viewer{
-		Hardware: r.s.cfg.Hardware,
-		May:      func(rule *policy.Rule, n *node.Node) bool { return rule.Allows(r.who, targetOf(n)) },
+		Hardware: s.cfg.Hardware,
+		May:      func(rule *policy.Rule, n *node.Node) bool { return rule.Allows(who, targetOf(n)) },
 	}
-	if r.s.cfg.Teardowns != nil {
-		limit := r.s.cfg.Teardowns.Status()
+	if s.cfg.Teardowns != nil {
+		limit := s.cfg.Teardowns.Status()
 		v.Tripped = limit.Tripped
-		if getTeardownLimit.AllowsAll(r.who) {
+		if getTeardownLimit.AllowsAll(who) {
 			v.TrippedAt = limit.TrippedAt
 		}
 	}
-	if r.s.cfg.Doubts != nil && getDoubt.AllowsAll(r.who) {
-		v.DoubtSince = r.s.cfg.Doubts.Status().since()
+	if s.cfg.Doubts != nil && getDoubt.AllowsAll(who) {
+		v.DoubtSince = s.cfg.Doubts.Status().since()
 	}
 	return v
 }
@@ -58,7 +58,7 @@ func (r *request) obstacleViewer() *obstacle.Viewer {
 // that nobody has to end the maintenance to learn of them.
 func (r *request) refuseInMaintenance(n *node.Node, target string) error {
 	text := fmt.Sprintf("The provisioning operation can't be performed on node %s because it's in maintenance mode.", n.UUID)
-	others := slices.DeleteFunc(r.obstacleViewer().Stopping(n, node.DeclaredActs(node.SetProvision{Verb: target})), func(p protection.Protection) bool {
+	others := slices.DeleteFunc(r.s.obstacleViewer(r.who).Stopping(n, node.DeclaredActs(node.SetProvision{Verb: target})), func(p protection.Protection) bool {
 		return p.Kind == gate.Maintenance
 	})
 	if len(others) > 0 {

@@ -54,7 +54,7 @@ func showPlan(r *request) error {
 	if err != nil {
 		return err
 	}
-	if body, targets, err = r.s.baselineCreator(r.who, r.waitContext).Prepare(&spec, body, targets); err != nil {
+	if body, targets, err = r.baselineCreator().Prepare(&spec, body, targets); err != nil {
 		return err
 	}
 	plan, err := forecast{r: r, spec: spec, body: body}.plan(targets)
@@ -68,7 +68,7 @@ func showPlan(r *request) error {
 		}
 	}
 	plan.Warnings = append(plan.Warnings, baselinejob.Remarks(targets)...)
-	plan.Warnings = append(plan.Warnings, reviewSelector(text, r.s.fieldsFor(r.who), r.s.cfg.Store)...)
+	plan.Warnings = append(plan.Warnings, reviewSelector(r.caller(), text)...)
 	r.unchanged = true
 	return r.document(plan)
 }

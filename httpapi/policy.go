@@ -58,9 +58,4 @@ var (
 // sees reports whether a node exists for the caller (A2).
 func (r *request) sees(n *node.Node) bool { return getNode.Allows(r.who, targetOf(n)) }
 
-// finds reports whether a search may show a node that the caller has not named, with more than a list shows of it.
-func finds(who policy.Principal, n *node.Node) bool {
-	return listNode.Allows(who, targetOf(n)) && getNode.Allows(who, targetOf(n))
-}
-
 func targetOf(n *node.Node) policy.Target { return ops.TargetOf(n) }

@@ -15,6 +15,7 @@ import (
 	"time"
 
 	"ferrite/httpapi/internal/openapi"
+	"ferrite/httpapi/internal/ops"
 	"ferrite/httpapi/internal/param"
 	"ferrite/httpapi/policy"
 	"ferrite/internal/text/prose"
@@ -121,7 +122,7 @@ func listProblems(r *request) error {
 }
 
 func allowedBy(rule *policy.Rule, who policy.Principal, matches func(*node.Node) bool) func(*node.Node) bool {
-	return func(n *node.Node) bool { return finds(who, n) && rule.Allows(who, targetOf(n)) && matches(n) }
+	return func(n *node.Node) bool { return ops.Finds(who, n) && rule.Allows(who, targetOf(n)) && matches(n) }
 }
 
 // lastSeen asks the owners of nodes when they last saw their problems, which they do not commit (M2). A late answer is left out.
@@ -135,7 +136,7 @@ func lastSeen(cfg *Config, meta node.Meta, uuids []string) map[string]map[string
 	}
 	var mu sync.Mutex
 	all := map[string]map[string]time.Time{}
-	askOwners(cfg.Commands, meta, byOwner, node.GetConfirmed{Seen: true}, func(_ []string, reply node.Confirmed) {
+	ops.AskOwners(cfg.Commands, meta, byOwner, node.GetConfirmed{Seen: true}, func(_ []string, reply node.Confirmed) {
 		mu.Lock()
 		defer mu.Unlock()
 		maps.Copy(all, reply.Seen)

@@ -185,9 +185,8 @@ func free[T any](r *request, rules *inventory.Resource[T], m node.Msg) (*T, erro
 	ctx, cancel := context.WithTimeout(context.Background(), r.s.cfg.CommandWait)
 	defer cancel()
 
-	meta := node.Meta{
-		By: r.user, Caller: r.callerNumber(), RequestID: r.global, Minor: r.minor(), If: r.forwardedPrecondition(), Requester: r.requester(),
-	}
+	meta := r.s.site.MetaOf(r.sender(), r.who, string(r.ctx.RemoteIP()))
+	meta.Minor, meta.If = r.minor(), r.forwardedPrecondition()
 	if _, creates := m.(inventory.Create[T]); creates { // the same request may have to delete it again
 		meta.Receipt = r.receipt
 	}

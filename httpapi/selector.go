@@ -5,28 +5,20 @@ package httpapi
 
 import (
 	"net/http"
-	"slices"
 	"strings"
 
 	"ferrite/httpapi/internal/nodefields"
 	"ferrite/httpapi/internal/ops"
-	"ferrite/httpapi/policy"
 	"ferrite/internal/errcode"
 	"ferrite/node"
 	"ferrite/node/inventory"
 	"ferrite/node/inventory/selector"
 	"ferrite/node/inventory/wire"
-	"ferrite/persistence"
 )
 
-// fieldsFor returns the fields of package selector as a caller may read them.
-func (s *Server) fieldsFor(who policy.Principal) nodefields.View {
-	return nodefields.View{Lookups: s.cfg.Lookups, Who: who}
-}
-
-// parseSelector is selectorFor for a request that tries the predicate on many nodes.
+// parseSelector returns a selector and its predicate, and notes whether the answer can be cached and watched.
 func (r *request) parseSelector(text string) (*selector.Selector, func(*node.Node) bool, error) {
-	s, matches, err := selectorFor(r.s.fieldsFor(r.who), text)
+	s, matches, err := r.caller().Select(text)
 	if err != nil {
 		return nil, nil, err
 	}
@@ -35,47 +27,18 @@ func (r *request) parseSelector(text string) (*selector.Selector, func(*node.Nod
 			r.untracked = f.Name
 		}
 	}
-	if slices.ContainsFunc(s.Fields(), func(f selector.Field) bool { return f.Name == driftField }) {
-		err = awaitDrift(r.s.cfg.Baselines, r.waitContext)
-	}
-	return s, matches, err
-}
-
-// selectorFor returns a selector and its predicate for a caller. A term on a redacted field would reveal the field,
-// so it matches no node on which the caller may not read it. The predicate may outlive the request.
-func selectorFor(fields nodefields.View, text string) (*selector.Selector, func(*node.Node) bool, error) {
-	s, err := selector.Parse(text)
-	if err != nil {
-		return nil, nil, invalid("Invalid selector: %s", err)
-	}
-	if rule := fields.Denied(s.Fields()...); rule != nil {
-		return nil, nil, ops.Denied(rule, fields.Who)
-	}
-	s = s.Bind(fields.Lookups)
-	readable := fields.Readable(s.Fields()...)
-	return s, func(n *node.Node) bool { return s.Matches(n) && readable(n) }, nil
+	return s, matches, nil
 }
 
 // reviewSelector warns of exclusions that may be mistyped, and of versions that cannot be compared.
-func reviewSelector(text string, fields nodefields.View, reader persistence.Store) []string {
-	s, _, err := selectorFor(fields, text)
+func reviewSelector(c ops.Caller, text string) []string {
+	s, _, err := ops.SelectorFor(c.FieldsFor(c.Who), text)
 	if err != nil || !s.Excludes() && !s.ComparesFirmware() {
 		return nil
 	}
 	review := s.NewReview()
-	eachReadable(s, fields, reader, review.Add)
+	c.EachReadable(c.Who, s, review.Add)
 	return review.Warnings()
-}
-
-// eachReadable passes on the nodes on which a caller may read the fields of a selector (A2).
-func eachReadable(s *selector.Selector, fields nodefields.View, reader persistence.Store, add func(*node.Node)) {
-	readable := fields.Readable(s.Fields()...)
-	reader.Nodes(nil, func(n *node.Node) bool {
-		if finds(fields.Who, n) && readable(n) {
-			add(n)
-		}
-		return true
-	})
 }
 
 type fieldList struct {
@@ -83,7 +46,7 @@ type fieldList struct {
 }
 
 // listFields is GET /v1/x/fields.
-func listFields(r *request) error { return r.document(fieldList{r.s.fieldsFor(r.who).List()}) }
+func listFields(r *request) error { return r.document(fieldList{r.s.site.FieldsFor(r.who).List()}) }
 
 // showIncomparable is GET /v1/x/firmware/incomparable?selector=.
 func showIncomparable(r *request) error {
@@ -93,7 +56,7 @@ func showIncomparable(r *request) error {
 		return err
 	}
 	left := s.NewIncomparables()
-	eachReadable(s, r.s.fieldsFor(r.who), r.s.cfg.Store, left.Add)
+	r.s.site.EachReadable(r.who, s, left.Add)
 	return r.marshal(http.StatusOK, map[string]any{"warnings": append([]string{}, left.Warnings()...)})
 }
 
@@ -158,7 +121,7 @@ func (r *request) selectTargets(spec *inventory.JobSpec, text string) ([]invento
 		}
 	}
 	if r.node = ""; !complete {
-		r.s.cfg.Store.Nodes(nil, func(n *node.Node) bool { return !finds(r.who, n) || add(n) })
+		r.s.cfg.Store.Nodes(nil, func(n *node.Node) bool { return !ops.Finds(r.who, n) || add(n) })
 	}
 	switch {
 	case len(seen) == 0:

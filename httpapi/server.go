@@ -75,7 +75,6 @@ func New(cfg Config) (*Server, error) {
 	s.ownerOf, s.indexes = cfg.Members.OwnerOf, listcache.NewIndexes(cfg.Store.Nodes, cfg.Store)
 	s.cfg.Lookups = nodefields.NewLookups(cfg.Lookups, cfg.Store, cfg.Hardware.Drivers, cfg.Baselines)
 	s.quota = quota.New(cfg.Store, s.cfg.Guards.ProjectStorage)
-	s.site = s.newSite()
 	s.kinds = nodesKinds
 	if cfg.Resources != nil {
 		s.kinds = slices.Concat(nodesKinds, freeKinds)
@@ -91,6 +90,7 @@ func New(cfg Config) (*Server, error) {
 	}
 	s.encoded.Placement, s.encoded.MaxBytes = cfg.Placement, func() int64 { return s.gate.Limits().CachedBytes }
 	s.replica = &replica.Checker{Log: cfg.Store, Wait: s.cfg.ReadWait, StaleAfter: s.cfg.StaleAfter, Started: s.began, Life: s.life, Logger: s.cfg.Logger, FullDisks: cfg.FullDisks}
+	s.site = s.newSite()
 	s.watches = watch.NewHub(s.life, watch.Config{Changes: cfg.Store, Position: s.position, OwnerOf: s.ownerOf, Limits: s.gate.Limits, Logger: s.cfg.Logger})
 	s.requests.New = func() any { return &request{s: s} }
 	if s.auth, err = s.strategy(); err != nil {

@@ -286,15 +286,9 @@ func (r *request) bootSetting(read func(any) (node.Msg, error)) error {
 
 // start hands a message to the node's owner and answers 202. Its outcome will show at the given path below the node.
 func (r *request) start(n *node.Node, m node.Msg, path string) error {
-	release, err := r.caller().ReserveForCommand(n, m)
-	if err != nil {
+	if err := r.submit(n, m, http.StatusAccepted); err != nil {
 		return err
 	}
-	defer release()
-
-	if _, err := r.do(n.UUID, m); err != nil {
-		return err
-	}
-	r.accepted("/v1/nodes/" + r.param(0) + path)
+	r.location("/v1/nodes/" + r.param(0) + path)
 	return nil
 }

@@ -23,7 +23,7 @@ func targetRoutes() []route {
 
 // listTargets is GET /v1/x/prometheus/targets (P6).
 func listTargets(r *request) error {
-	view := r.s.fieldsFor(r.who)
+	view := r.s.site.FieldsFor(r.who)
 	address, _ := r.arg("address")
 	port, _ := r.arg("port")
 	discovery, err := view.Discovery(cmp.Or(address, "host"), port, wire.ParseFields(r.args("fields")))

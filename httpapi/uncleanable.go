@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"ferrite/httpapi/internal/openapi"
+	"ferrite/httpapi/internal/ops"
 	"ferrite/httpapi/policy"
 	"ferrite/node"
 	"ferrite/node/flowplan"
@@ -49,7 +50,7 @@ func listUncleanable(r *request) error {
 	}
 	var nodes []*node.Node
 	r.s.cfg.Store.Nodes(after, func(n *node.Node) bool {
-		if finds(r.who, n) && n.ProvisionState != node.Enroll { // such a node need not be complete yet
+		if ops.Finds(r.who, n) && n.ProvisionState != node.Enroll { // such a node need not be complete yet
 			nodes = append(nodes, n)
 		}
 		return len(nodes) < plansPerPage

@@ -10,6 +10,7 @@ import (
 
 	"ferrite/bmc"
 	"ferrite/httpapi/internal/openapi"
+	"ferrite/httpapi/internal/ops"
 	"ferrite/httpapi/internal/param"
 	"ferrite/httpapi/policy"
 	"ferrite/internal/errcode"
@@ -128,7 +129,7 @@ func (r *request) neutronVIF(n *node.Node, m node.Msg) error {
 	case refused && (e.Kind == node.Locked || e.Kind == node.Stale):
 		return errcode.Mark(errcode.Busy, refuse(node.Unavailable, "%s", e.Text))
 	case refused && e.Kind == node.Conflict:
-		return errcode.Mark(codeOf(err), invalid("%s", e.Text))
+		return errcode.Mark(ops.CodeOf(err), invalid("%s", e.Text))
 	default:
 		return err
 	}

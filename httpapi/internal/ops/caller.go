@@ -5,54 +5,59 @@ package ops
 
 import (
 	"context"
-	"errors"
-	"fmt"
+	"log/slog"
 	"time"
 
 	"ferrite/deploy/instance"
 	"ferrite/deploy/preflight"
 	"ferrite/httpapi/internal/limits"
+	"ferrite/httpapi/internal/obstacle"
 	"ferrite/httpapi/internal/ops/namedimages"
 	"ferrite/httpapi/internal/ops/quota"
+	"ferrite/httpapi/internal/replica"
 	"ferrite/httpapi/policy"
 	"ferrite/internal/openstack/keystone"
 	"ferrite/node"
+	"ferrite/node/inventory/selector"
 	"ferrite/persistence"
 )
 
-// Site is what operations need of their conductor. httpapi.Config describes the fields of the same names; Reader and Drives are its Store.
+// Site is what operations need of their conductor. httpapi.Config describes the fields of the same names.
 type Site struct {
 	Commands  Commands
-	Reader    Reader
+	Store     persistence.Store
+	Replica   *replica.Checker
 	Hardware  Hardware
-	Drives    persistence.Stasher
+	Members   Members
 	Preflight *preflight.Checker
 	Images    namedimages.Catalog
 	Quota     *quota.Quota
+	Lookups   selector.Lookups
+	Drift     Drift // nil = there are no baselines
+	Audit     *slog.Logger
 
-	Served     func(*node.Node) error // nil if a live conductor has the node's group and drivers
+	Obstacles  func(policy.Principal) *obstacle.Viewer
 	AutoCleans func(*node.Node) bool
 
-	URLHosts     []string
-	OwnAddresses bool
-	CommandWait  time.Duration
-	FailFlows    bool
+	URLHosts       []string
+	OwnAddresses   bool
+	CommandWait    time.Duration
+	FailFlows      bool
+	NameRequesters bool
 
 	installations limits.Turns[string] // by node UUID
+}
+
+// Members knows which conductor manages a node.
+type Members interface {
+	OwnerOf(*node.Node) string
+	Served(*node.Node) error
+	Self() string
 }
 
 // Commands hands a message to its node's owner.
 type Commands interface {
 	Do(ctx context.Context, nodeUUID string, meta node.Meta, m node.Msg) (any, error)
-}
-
-// Reader reads the local replica.
-type Reader interface {
-	persistence.Reader
-	persistence.DiskReader
-	Node(uuid string) (*node.Node, bool)
-	Nodes(after *node.Node, fn func(*node.Node) bool)
-	Holder(uniq string) (persistence.Key, bool)
 }
 
 // Hardware knows the drivers.
@@ -66,6 +71,7 @@ type Caller struct {
 	*Site
 	Origin
 
+	From  Sender
 	Who   policy.Principal
 	Token string               // of Keystone; "" = none, as in a job
 	Calls keystone.AccessRules // that the token is limited to
@@ -82,27 +88,38 @@ type Caller struct {
 type Origin interface {
 	// Leave gives up its work slot, before a wait for something else.
 	Leave()
-	// Refresh waits until the replica has every acknowledged write.
-	Refresh() error
 	// Tell adds keys and values to its own audit line. Nothing secret may be among them.
 	Tell(args ...any)
-	// Audit writes a further audit line.
-	Audit(Line)
 }
 
-// Line is the audit line of one change, in terms of the single request that makes such a change.
-type Line struct {
-	Method, Path string
-	Node         string
-	Status       int   // of a success
-	Err          error // its status replaces Status
-	Told         []any
+// Waiting gives up the caller's work slot, and returns the context for a call to the conductors.
+func (c Caller) Waiting(ctx context.Context) (context.Context, context.CancelFunc) {
+	c.Leave()
+	return context.WithTimeout(ctx, c.CommandWait)
+}
+
+// refresh waits until the replica has every acknowledged write.
+func (c Caller) refresh() error {
+	_, err := c.Replica.Confirm(c.From.RequestID, false, false)
+	return err
+}
+
+// Command hands an authorized message to the owner of n, within the caller's quota and with its audit line.
+func (c Caller) Command(ctx context.Context, n *node.Node, m node.Msg) error {
+	release, err := c.ReserveForCommand(n, m)
+	if err != nil {
+		return err
+	}
+	defer release()
+
+	c.Tell(node.HandlingOf(m).Told...)
+	_, err = c.Send(ctx, n.UUID, m)
+	return err
 }
 
 // Send hands a message to the owner of a node, and returns the reply. The owner commits the notifications with the change.
 func (c Caller) Send(ctx context.Context, nodeUUID string, m node.Msg) (any, error) {
-	c.Leave()
-	ctx, cancel := context.WithTimeout(ctx, c.CommandWait)
+	ctx, cancel := c.Waiting(ctx)
 	defer cancel()
 
 	return c.Commands.Do(ctx, nodeUUID, c.Meta, m)
@@ -115,20 +132,6 @@ func (c Caller) ForServers() preflight.Caller {
 		who.Project = c.Who.Project
 	}
 	return who
-}
-
-func refuse(k node.Kind, format string, args ...any) error {
-	return &node.Error{Op: "request", Kind: k, Text: fmt.Sprintf(format, args...)}
-}
-
-func invalid(format string, args ...any) error { return refuse(node.Invalid, format, args...) }
-
-// kindOf returns the kind of a refusal; "" = the error is none.
-func kindOf(err error) node.Kind {
-	if refusal, ok := errors.AsType[*node.Error](err); ok {
-		return refusal.Kind
-	}
-	return ""
 }
 
 // VersionOf is the precondition that a node is still as it was read.

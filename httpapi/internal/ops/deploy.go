@@ -136,18 +136,18 @@ func (c Caller) guardInstallation(n, asked *node.Node, m node.SetProvision) erro
 
 // nodeToProvision reads a node anew, and checks that the caller may send it a provision request.
 func (c Caller) nodeToProvision(uuid string) (*node.Node, error) {
-	if err := c.Refresh(); err != nil {
+	if err := c.refresh(); err != nil {
 		return nil, err
 	}
 
-	n, found := c.Reader.Node(uuid)
+	n, found := c.Store.Node(uuid)
 	if !found || c.Require(policy.Must("node:get"), TargetOf(n)) != nil {
 		return nil, refuse(node.NotFound, "Node %s could not be found.", uuid)
 	}
 	return n, cmp.Or(
 		c.Require(policy.Must("node:set_provision_state"), TargetOf(n)),
 		c.RequireCall(http.MethodPut, n, "/states/provision"),
-		c.Served(n),
+		c.Members.Served(n),
 		c.Meta.If.Check("deploy", n.Outer),
 	)
 }

@@ -86,7 +86,7 @@ func (c Caller) planInstance(ctx context.Context, n *node.Node, q instance.Reque
 	skills := c.Hardware.Drivers().Of(n, "deploy")
 	m := instance.Machine{
 		Node: n, WritesDisks: !skills.Pretends && !skills.Netboot, FromMemory: skills.Netboot, OwnSteps: skills.Install != nil,
-		Ports: persistence.Of[inventory.Port](c.Reader, n.UUID), Groups: persistence.Of[inventory.Portgroup](c.Reader, n.UUID),
+		Ports: persistence.Of[inventory.Port](c.Store, n.UUID), Groups: persistence.Of[inventory.Portgroup](c.Store, n.UUID),
 		Holder: func(ip netip.Addr) string { return c.holderOf(ip, n, q.Replaces) },
 	}
 
@@ -101,7 +101,7 @@ func (c Caller) planInstance(ctx context.Context, n *node.Node, q instance.Reque
 	}
 
 	if c.Require(policy.Must("node:inventory:get"), TargetOf(n)) == nil {
-		addHardware(&m, c.Reader, q)
+		addHardware(&m, c.Store, q)
 	} else if q.RootDisk != "" {
 		return instance.Plan{}, errors.New("only those who may read its inventory can choose a disk from it")
 	}
@@ -148,7 +148,7 @@ func addHardware(m *instance.Machine, store persistence.DiskReader, q instance.R
 
 // holderOf names another node with an address. Only nodes of the same owner count: projects may use the same networks (A2, A6).
 func (c Caller) holderOf(ip netip.Addr, n *node.Node, except string) (name string) {
-	c.Reader.Nodes(nil, func(other *node.Node) bool {
+	c.Store.Nodes(nil, func(other *node.Node) bool {
 		if other.UUID == n.UUID || other.UUID == except || other.PlacedOwner != n.PlacedOwner {
 			return true
 		}

@@ -39,6 +39,8 @@ type Registry interface {
 
 	// TakeTold returns what the audit line has been told since the last call, and removes it there.
 	TakeTold() []any
+	// Audit writes the line of one change.
+	Audit(Line)
 }
 
 // Enrollment is the request to bring one machine into a registry.
@@ -95,7 +97,7 @@ func (e enroller) run(ctx context.Context, plan func(wire.Arrival, intake.Record
 func (e enroller) overtaken(read intake.Records, err error) bool {
 	refusal, refused := errors.AsType[*node.Error](err)
 	clashes := refused && (refusal.Kind == node.Exists || refusal.Kind == node.Locked || refusal.Code == errcode.WrongState)
-	return clashes && e.Refresh() == nil && !reflect.DeepEqual(read, e.records())
+	return clashes && e.refresh() == nil && !reflect.DeepEqual(read, e.records())
 }
 
 func (e enroller) runStage(ctx context.Context, stage intake.Stage) (wire.Arrived, error) {
@@ -118,7 +120,7 @@ var createNode = policy.Must("node:create")
 
 // find returns the node; nil = there is none that the caller could have enrolled (A2).
 func (e enroller) find() *node.Node {
-	n, found := e.Reader.Node(e.q.UUID)
+	n, found := e.Store.Node(e.q.UUID)
 	if !found || !createNode.Allows(e.Who, TargetOf(n)) || !policy.Must("node:get").Allows(e.Who, TargetOf(n)) {
 		return nil
 	}
@@ -139,10 +141,10 @@ func (e enroller) records() intake.Records {
 	for _, x := range at.Groups {
 		parts[intake.Portgroups] = append(parts[intake.Portgroups], x.UUID)
 	}
-	for _, x := range persistence.Of[inventory.VolumeConnector](e.Reader, n.UUID) {
+	for _, x := range persistence.Of[inventory.VolumeConnector](e.Store, n.UUID) {
 		parts[intake.Connectors] = append(parts[intake.Connectors], x.UUID)
 	}
-	for _, x := range persistence.Of[inventory.VolumeTarget](e.Reader, n.UUID) {
+	for _, x := range persistence.Of[inventory.VolumeTarget](e.Store, n.UUID) {
 		parts[intake.Targets] = append(parts[intake.Targets], x.UUID)
 	}
 	return intake.Records{Node: n, Parts: parts, VIFs: inventory.VIFs(at.Ports, at.Groups), Allocation: e.allocation()}
@@ -150,7 +152,7 @@ func (e enroller) records() intake.Records {
 
 func (e enroller) around(n *node.Node) inventory.Around {
 	return inventory.Around{
-		Node: n, Ports: persistence.Of[inventory.Port](e.Reader, n.UUID), Groups: persistence.Of[inventory.Portgroup](e.Reader, n.UUID),
+		Node: n, Ports: persistence.Of[inventory.Port](e.Store, n.UUID), Groups: persistence.Of[inventory.Portgroup](e.Store, n.UUID),
 	}
 }
 
@@ -159,7 +161,7 @@ func (e enroller) allocation() *inventory.Allocation {
 	if e.q.Ironic == nil {
 		return nil
 	}
-	x, found := persistence.One[inventory.Allocation](e.Reader, strings.ToLower(node.Text(e.q.Ironic.Allocation["uuid"])))
+	x, found := persistence.One[inventory.Allocation](e.Store, strings.ToLower(node.Text(e.q.Ironic.Allocation["uuid"])))
 	if !found || !policy.Must("allocation:get").Allows(e.Who, policy.Target{Owner: x.PlacedOwner}) {
 		return nil
 	}

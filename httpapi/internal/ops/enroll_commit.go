@@ -43,7 +43,7 @@ func (e enroller) commit(ctx context.Context, writes []intake.Write) error {
 		if err != nil {
 			return err
 		}
-		if err := e.Refresh(); err != nil {
+		if err := e.refresh(); err != nil {
 			return err
 		}
 	}
@@ -154,7 +154,7 @@ func (e enroller) persist(ctx context.Context, w intake.Write) error {
 		if kindOf(err) != node.Stale || try == writeTries {
 			return err
 		}
-		if err := e.Refresh(); err != nil {
+		if err := e.refresh(); err != nil {
 			return err
 		}
 	}
@@ -177,9 +177,9 @@ func (e enroller) write(ctx context.Context, w intake.Write) error {
 		}
 		return e.q.Into.Update(n, ops)
 	case intake.SetTraits:
-		return e.command(ctx, n, node.SetTraits{Traits: slices.Compact(slices.Sorted(slices.Values(w)))})
+		return e.Command(ctx, n, node.SetTraits{Traits: slices.Compact(slices.Sorted(slices.Values(w)))})
 	case intake.SetMaintenance:
-		return e.command(ctx, n, node.SetMaintenance{On: true, Reason: w.Reason, Suspect: w.Suspect})
+		return e.Command(ctx, n, node.SetMaintenance{On: true, Reason: w.Reason, Suspect: w.Suspect})
 	case intake.Provision:
 		changes, err := e.changesOf(n, w.Changes)
 		if err != nil {
@@ -211,16 +211,6 @@ func (e enroller) create(ctx context.Context, w intake.Create) error {
 	return e.tellAndSend(ctx, node.CreateNode{Node: n})
 }
 
-func (e enroller) command(ctx context.Context, n *node.Node, m node.Msg) error {
-	release, err := e.ReserveForCommand(n, m)
-	if err != nil {
-		return err
-	}
-	defer release()
-
-	return e.tellAndSend(ctx, m)
-}
-
 func (e enroller) tellAndSend(ctx context.Context, m node.Msg) error {
 	e.Tell(node.HandlingOf(m).Told...)
 	_, err := e.Send(ctx, e.q.UUID, m)
@@ -247,7 +237,7 @@ func (e enroller) audit(w intake.Write, err error) {
 		return
 	}
 	for _, q := range w.Requests(e.q.UUID) {
-		e.Audit(Line{Method: q.Method, Path: q.Path, Node: e.q.UUID, Status: successOf(q), Err: err, Told: told})
+		e.q.Into.Audit(Line{Method: q.Method, Path: q.Path, Node: e.q.UUID, Status: successOf(q), Err: err, Told: told})
 	}
 }
 

@@ -57,7 +57,7 @@ func (e enroller) createMachine(ctx context.Context, writes []intake.Write) ([]i
 	if err != nil {
 		return nil, err
 	}
-	return rest, e.Refresh()
+	return rest, e.refresh()
 }
 
 // singleCreations are the messages by which the audit log names the creation of a part.

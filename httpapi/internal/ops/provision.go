@@ -42,10 +42,10 @@ func (c Caller) Provision(ctx context.Context, n *node.Node, m node.SetProvision
 	size := driveSize(m.Configdrive)
 	switch {
 	case size < persistence.MinLarge:
-		return c.start(ctx, n, m)
+		return c.Command(ctx, n, m)
 	case c.Meta.DryRun:
 		m.Configdrive = node.Large{Size: size}
-		return c.start(ctx, n, m)
+		return c.Command(ctx, n, m)
 	default:
 		return c.startWithLargeDrive(ctx, n, m, size)
 	}
@@ -65,19 +65,6 @@ func (s *Site) CheckChecksum(n *node.Node, m node.SetProvision) (warning string,
 		`To install the present image, run "ferrite node rebuild %[2]s --image %[1]s".`, name, n.UUID)
 }
 
-// start hands a checked request to the node's owner.
-func (c Caller) start(ctx context.Context, n *node.Node, m node.SetProvision) error {
-	release, err := c.ReserveForCommand(n, m)
-	if err != nil {
-		return err
-	}
-	defer release()
-
-	c.Tell(node.HandlingOf(m).Told...)
-	_, err = c.Send(ctx, n.UUID, m)
-	return err
-}
-
 // startWithLargeDrive sends the config drive through the log first. The owner gets its reference (L7).
 func (c Caller) startWithLargeDrive(ctx context.Context, n *node.Node, m node.SetProvision, size int) error {
 	if err := c.rehearse(ctx, n, m); err != nil {
@@ -87,7 +74,7 @@ func (c Caller) startWithLargeDrive(ctx context.Context, n *node.Node, m node.Se
 
 	storing, cancel := context.WithTimeout(ctx, c.CommandWait+limits.TransferTime(size))
 	defer cancel()
-	ref, release, err := c.Drives.Stash(storing, m.Configdrive)
+	ref, release, err := c.Store.Stash(storing, m.Configdrive)
 	if errors.Is(err, persistence.ErrTooBig) {
 		return c.refuseOrFail(ctx, n, m, invalid("The config drive cannot be stored: %s.", err))
 	}
@@ -97,7 +84,7 @@ func (c Caller) startWithLargeDrive(ctx context.Context, n *node.Node, m node.Se
 	defer release()
 
 	m.Configdrive = ref
-	return c.start(ctx, n, m)
+	return c.Command(ctx, n, m)
 }
 
 // rehearse has the owner check a request without its drive, so that a request which it refuses writes nothing to the log.
@@ -142,7 +129,7 @@ func (c Caller) refuseOrFail(ctx context.Context, n *node.Node, m node.SetProvis
 
 	m.Failure = refusal.Error()
 	m.Configdrive, m.Images, m.Changes = nil, nil, nil
-	return c.start(ctx, n, m)
+	return c.Command(ctx, n, m)
 }
 
 // driveSize returns about how many bytes a drive's content has; 0 = there is none, or a URL.

@@ -1,7 +1,7 @@
 // Copyright 2026 The Ferrite Authors
 // SPDX-License-Identifier: Apache-2.0
 
-package httpapi
+package ops
 
 import (
 	"context"
@@ -28,7 +28,7 @@ func TestACodeComesFromTheTypeOfItsCause(t *testing.T) {
 		"overloaded":      &wire.Refusal{Status: 503, Reason: limits.ReasonBusy},
 		"internal":        errors.New("in maintenance"),
 	} {
-		assert.Equal(t, want, codeOf(fmt.Errorf("wrapped: %w", err)))
+		assert.Equal(t, want, CodeOf(fmt.Errorf("wrapped: %w", err)))
 	}
 }
 
@@ -48,6 +48,6 @@ func TestACodeSurvivesForwarding(t *testing.T) {
 		reply, err := command.DecodeReply(sent)
 		require.NoError(t, err)
 
-		assert.Equal(t, want, codeOf(reply.Err))
+		assert.Equal(t, want, CodeOf(reply.Err))
 	}
 }
