@@ -9,6 +9,7 @@ import (
 	"math"
 	"slices"
 
+	"ferrite/httpapi/internal/ops"
 	"ferrite/httpapi/internal/param"
 	"ferrite/internal/text/prose"
 	"ferrite/node"
@@ -81,13 +82,13 @@ func parseJobAction(spec *inventory.JobSpec, in map[string]any) (body string, er
 }
 
 func powerJobBody(target string, args map[string]any, _ any) (any, error) {
-	if !slices.Contains(powerTargets, node.PowerState(target)) {
-		return nil, invalid("Invalid target: wanted one of %s, found %.80q", prose.OneOf(powerTargets), target)
+	if !slices.Contains(ops.PowerTargets, node.PowerState(target)) {
+		return nil, invalid("Invalid target: wanted one of %s, found %.80q", prose.OneOf(ops.PowerTargets), target)
 	}
 	return node.With(args, "target", target), cmp.Or(
-		param.Only(args, "timeout", brokenUpdateArg),
+		param.Only(args, ops.PowerArgs...),
 		param.Int(args, "timeout", 1, param.MaxSeconds, new(int)),
-		param.Bool(args, brokenUpdateArg, new(bool)),
+		param.Bool(args, ops.BrokenUpdateArg, new(bool)),
 	)
 }
 
@@ -96,7 +97,7 @@ func (r *request) requireJobsRisk(spec inventory.JobSpec, body string) error {
 	if spec.Verb != inventory.JobPower || r.s.cfg.Versions == nil {
 		return nil
 	}
-	if args, _ := wire.DecodeObject([]byte(body)); args[brokenUpdateArg] == nil { // powerJobBody has made it
+	if args, _ := wire.DecodeObject([]byte(body)); args[ops.BrokenUpdateArg] == nil { // powerJobBody has made it
 		return nil
 	}
 

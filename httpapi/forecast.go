@@ -10,6 +10,7 @@ import (
 	"ferrite/deploy/instance"
 	"ferrite/httpapi/internal/loss"
 	"ferrite/httpapi/internal/obstacle"
+	"ferrite/httpapi/internal/ops"
 	"ferrite/httpapi/internal/param"
 	"ferrite/httpapi/policy"
 	"ferrite/node"
@@ -44,7 +45,7 @@ func (f *forecast) read() (err error) {
 		}
 	}
 	f.power.Target = node.PowerState(f.spec.Target)
-	if err := param.Bool(f.args, brokenUpdateArg, &f.power.BreaksUpdate); err != nil {
+	if err := param.Bool(f.args, ops.BrokenUpdateArg, &f.power.BreaksUpdate); err != nil {
 		return err
 	}
 	f.deployment, err = deploymentIn(f.spec, f.body)

@@ -8,6 +8,7 @@ import (
 
 	"ferrite/deploy/instance"
 	"ferrite/httpapi/internal/openapi"
+	"ferrite/httpapi/internal/ops"
 	"ferrite/node"
 	"ferrite/node/inventory"
 	"ferrite/node/inventory/wire"
@@ -42,7 +43,7 @@ func newJobSchema() openapi.Schema {
 		return openapi.Titled(title, openapi.Object(append(members, jobOptionMembers()...)...))
 	}
 
-	power := openapi.Object("timeout", "int", brokenUpdateArg, "bool")
+	power := openapi.Object("timeout", "int", ops.BrokenUpdateArg, "bool")
 	provision := openapi.Object(append(provisionMembers(), deploymentArg, deploymentSchema())...)
 	maintenance := openapi.Object("reason", "string", evenIfInUseArg, "bool", restoreHoldArg, "bool")
 	baseline := openapi.Object("digest", "string", "disable_ramdisk", "bool", mixedModelsOption, "bool")
@@ -52,7 +53,7 @@ func newJobSchema() openapi.Schema {
 		node.ShutDownFirstKey, "bool", "disable_ramdisk", "bool", mixedModelsOption, "bool")
 
 	return openapi.Titled("NewJob", openapi.AnyOf(
-		job("PowerJob", inventory.JobPower, "target!", openapi.Enum(powerTargets...), "args", power),
+		job("PowerJob", inventory.JobPower, "target!", openapi.Enum(ops.PowerTargets...), "args", power),
 		job("ProvisionJob", inventory.JobProvision, "target!", openapi.Enum(node.Verbs()...), "args", provision),
 		job("MaintenanceJob", inventory.JobMaintenance, "target!", openapi.Enum("on", "off"), "args", maintenance),
 		job("FirmwareJob", inventory.JobFirmware, "args!", firmware),

@@ -6,15 +6,12 @@ package httpapi
 import (
 	"cmp"
 	"net/http"
-	"slices"
-	"strconv"
-	"time"
 
 	"ferrite/httpapi/internal/openapi"
+	"ferrite/httpapi/internal/ops"
 	"ferrite/httpapi/internal/param"
 	"ferrite/httpapi/policy"
 	"ferrite/internal/errcode"
-	"ferrite/internal/text/prose"
 	"ferrite/node"
 	"ferrite/node/inventory/wire"
 )
@@ -28,8 +25,8 @@ func stateRoutes() []route {
 		doc: openapi.OK("Show a node's states", openapi.Lazy(wire.States.Schema)),
 	}, {
 		method: put, path: "/nodes/{node}/states/power", rule: policy.Must("node:set_power_state"), handle: setPower, asks: true, rank: node.RankCommand,
-		doc: openapi.Accepted("Change the power state", openapi.Object("target!", openapi.Enum(powerTargets...), "timeout", "int",
-			brokenUpdateArg, "bool")),
+		doc: openapi.Accepted("Change the power state", openapi.Object("target!", openapi.Enum(ops.PowerTargets...), "timeout", "int",
+			ops.BrokenUpdateArg, "bool")),
 
 		keyed: true,
 	}, {
@@ -61,67 +58,33 @@ func showStates(r *request, n *node.Node) error {
 	return nil
 }
 
-// powerTargets are the targets of PUT states/power.
-var powerTargets = []node.PowerState{node.PowerOn, node.PowerOff, node.Rebooting, node.SoftPowerOff, node.SoftRebooting}
-
-// brokenUpdateArg lets a power request cut another tool's firmware write (P12).
-const brokenUpdateArg = "allow_broken_update"
-
-// setPower checks version and form, in the order of spec power.md section 1 rows 3 to 5; package node checks the rest.
-func setPower(r *request) error {
-	args, err := r.arguments("target", "timeout", brokenUpdateArg)
+// targeted reads a request for a state of the node in the path. It may have the named arguments besides the target.
+func (r *request) targeted(names []string) (n *node.Node, target string, args map[string]any, err error) {
+	args, err = r.arguments(append([]string{"target"}, names...)...)
 	if err != nil {
-		return err
+		return nil, "", args, err
 	}
-	text, err := param.String(args, "target")
+	target, err = param.String(args, "target")
 	if err != nil {
-		return err
+		return nil, "", args, err
 	}
-	n, err := r.theNode()
-	if err != nil {
-		return err
-	}
-	target := node.PowerState(text)
-	limit, given := args["timeout"]
-	given = given && limit != nil
-	var timeout int64
-	if given {
-		if timeout, err = wholeSeconds("timeout", limit); err != nil {
-			return err
-		}
-	}
-	// 0 counts as not given here and is refused below (spec power.md section 12).
-	if r.minor() < 27 && (timeout != 0 || target == node.SoftPowerOff || target == node.SoftRebooting) {
-		return param.TooNew("soft power actions and timeout", 27)
-	}
-	if given && (timeout < 1 || timeout > param.MaxSeconds) {
-		return invalid("timeout has to be an integer of 1 or more seconds, found %s", wire.Shown(limit))
-	}
-	m := node.SetPower{Target: target, Timeout: time.Duration(timeout) * time.Second, FailFlow: r.failsFlows()}
-	if !slices.Contains(powerTargets, target) {
-		return invalid("Invalid power state '%s': wanted one of %s.", wire.Shown(text), prose.OneOf(powerTargets))
-	}
-	if err := param.Bool(args, brokenUpdateArg, &m.BreaksUpdate); err != nil {
-		return err
-	}
-	r.addStatesReceipt()
-	return r.start(n, m, "/states")
+	n, err = r.theNode()
+	return n, target, args, err
 }
 
-// wholeSeconds reads a number of seconds; a fraction is cut off (spec power.md section 12).
-func wholeSeconds(name string, v any) (int64, error) {
-	switch v := v.(type) {
-	case float64:
-		if v >= -param.MaxSeconds-1 && v < param.MaxSeconds+1 {
-			return int64(v), nil
-		}
-		return param.MaxSeconds + 1, nil // out of range either way
-	case string:
-		if i, err := strconv.ParseInt(v, 10, 64); err == nil {
-			return i, nil
-		}
+func setPower(r *request) error {
+	n, target, args, err := r.targeted(ops.PowerArgs)
+	if err != nil {
+		return err
 	}
-	return 0, invalid("Expected an integer for %s: %s", name, wire.Shown(v))
+
+	r.addStatesReceipt()
+	ctx, _ := r.meta()
+	if err := r.caller().SetPower(ctx, n, node.PowerState(target), args); err != nil {
+		return err
+	}
+	r.accepted("/v1/nodes/" + r.param(0) + "/states")
+	return nil
 }
 
 // provisionArgs are the arguments of PUT states/provision besides its target.

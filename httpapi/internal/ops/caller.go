@@ -125,6 +125,9 @@ func (c Caller) Send(ctx context.Context, nodeUUID string, m node.Msg) (any, err
 	return c.Commands.Do(ctx, nodeUUID, c.Meta, m)
 }
 
+// failsFlows reports whether preflight_failure fail applies. A dry run is there to report refusals.
+func (c Caller) failsFlows() bool { return c.FailFlows && !c.Meta.DryRun }
+
 // ForServers returns the caller as the servers of images see it.
 func (c Caller) ForServers() preflight.Caller {
 	who := preflight.Caller{Token: c.Token, Admin: max(c.Who.Role, c.Who.Home.Role) == policy.Admin, Request: c.Meta.RequestID, Waits: c.Leave}

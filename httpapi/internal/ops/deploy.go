@@ -111,7 +111,7 @@ func (c Caller) installOnce(ctx context.Context, q Installation) (instance.Answe
 	defer release()
 
 	m.RequestDigests = q.Digests(n)
-	m.FailFlow = c.FailFlows && !c.Meta.DryRun && !q.Rebuild // a refused rebuild leaves its node active
+	m.FailFlow = c.failsFlows() && !q.Rebuild // a refused rebuild leaves its node active
 	c.Meta.If = VersionOf(n)
 	if c.ReceiptFor != nil {
 		c.Meta.Receipt = c.ReceiptFor(n.UUID, answer)
