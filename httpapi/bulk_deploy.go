@@ -20,12 +20,12 @@ import (
 	"ferrite/persistence/clusterversion"
 )
 
-// deploymentArg is the argument that makes a provision job call ops.Deploy, or ops.Rebuild if that is its target.
+// deploymentArg is the argument that makes a provision job a deployment, or a rebuild if that is its target.
 const deploymentArg = namedimages.DeploymentKey
 
 // deploymentJobBody leaves "seen" out, which bindToSeen records in the job's targets.
 func deploymentJobBody(target string, args map[string]any) (any, error) {
-	q, err := parseInstallation(args[deploymentArg], target == node.VerbRebuild, true)
+	q, err := ops.ParseInstallation(args[deploymentArg], target == node.VerbRebuild, true)
 	if err != nil {
 		return nil, err
 	}
@@ -49,7 +49,7 @@ func deploymentIn(spec inventory.JobSpec, body string) (*instance.Request, error
 		return nil, err
 	}
 
-	q, err := parseInstallation(args[deploymentArg], spec.Target == node.VerbRebuild, true)
+	q, err := ops.ParseInstallation(args[deploymentArg], spec.Target == node.VerbRebuild, true)
 	q.Found = cmp.Or(namedimages.PinnedIn([]byte(body)), q.Found)
 	return &q, err
 }
@@ -68,7 +68,7 @@ func (r *request) bindToSeen(spec *inventory.JobSpec, in map[string]any, targets
 	if args[deploymentArg] == nil {
 		return nil
 	}
-	q, err := parseInstallation(args[deploymentArg], spec.Target == node.VerbRebuild, true)
+	q, err := ops.ParseInstallation(args[deploymentArg], spec.Target == node.VerbRebuild, true)
 	if err != nil || q.Seen == nil {
 		return err
 	}
@@ -88,7 +88,7 @@ func (r *request) installForJob(q instance.Request) (int, error) {
 		return 0, err
 	}
 
-	answer, err := install(r.job.ctx, r.caller(), n, q)
+	answer, err := r.caller().Install(r.job.ctx, ops.Installation{Node: n.UUID, Request: q})
 	switch {
 	case err != nil || !answer.Unchanged:
 		return http.StatusAccepted, err

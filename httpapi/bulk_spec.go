@@ -113,7 +113,7 @@ func provisionJobBody(target string, args map[string]any, _ any) (any, error) {
 	if args[deploymentArg] != nil {
 		return deploymentJobBody(target, args)
 	}
-	err := param.Only(args, provisionArgs...)
+	err := param.Only(args, ops.ProvisionArgs...)
 	if err == nil && args["runbook"] == nil { // whether a runbook fits depends on the node
 		_, err = wire.Provision(target, args, wire.MaxMinor, nil)
 	}

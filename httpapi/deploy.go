@@ -107,23 +107,6 @@ func deleteImage(r *request, c namedimages.Catalog) error {
 	return nil
 }
 
-// parseInstallation reads and checks a deployment or a rebuild. several says that it is for a job.
-func parseInstallation(value any, rebuild, several bool) (instance.Request, error) {
-	q := instance.Request{Rebuild: rebuild}
-	if args, ok := value.(map[string]any); ok && args["configdrive"] != nil { // it is too large for further copies
-		q.Configdrive = args["configdrive"]
-		value = node.Without(args, "configdrive")
-	}
-
-	if err := param.DecodeKnown("deployment", wire.AppendValue(nil, value), &q); err != nil {
-		return q, err
-	}
-	if err := q.Check(several); err != nil {
-		return q, invalid("Cannot %s: %s.", node.VerbEvent(q.Verb()), err)
-	}
-	return q, nil
-}
-
 // installNode is POST /v1/x/nodes/{node}/deploy, /rebuild and /check/deploy.
 func installNode(r *request) error {
 	args, err := wire.DecodeObject(r.ctx.PostBody())
@@ -132,7 +115,7 @@ func installNode(r *request) error {
 	}
 	r.ctx.Request.ResetBody() // it may be a second copy of a large drive
 
-	q, err := parseInstallation(args, r.route.path == rebuildPath, false)
+	q, err := ops.ParseInstallation(args, r.route.path == rebuildPath, false)
 	if err != nil {
 		return err
 	}
@@ -150,7 +133,7 @@ func installNode(r *request) error {
 		caller.ReceiptFor = r.deploymentReceipt
 	}
 
-	answer, err := install(context.Background(), caller, n, q)
+	answer, err := caller.Install(context.Background(), ops.Installation{Node: n.UUID, Request: q})
 	if err == nil && keyed && answer.Unchanged {
 		err = r.storeAlone(r.deploymentReceipt(n.UUID, answer))
 	}
@@ -171,12 +154,4 @@ func checkDeployment(r *request, n *node.Node, q instance.Request) error {
 		return err
 	}
 	return r.document(answer)
-}
-
-func install(ctx context.Context, c ops.Caller, n *node.Node, q instance.Request) (instance.Answer, error) {
-	operation := ops.Deploy
-	if q.Rebuild {
-		operation = ops.Rebuild
-	}
-	return operation(ctx, c, ops.Installation{Node: n.UUID, Request: q})
 }

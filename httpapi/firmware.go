@@ -92,7 +92,7 @@ func (r *request) getsCommonPlan(n *node.Node) bool {
 	}
 
 	update := []node.StepSpec{{Interface: "firmware", Step: "update"}}
-	refusal := r.authorizeSteps(n, node.SetProvision{CleanSteps: update, ServiceSteps: update}, nil)
+	refusal := r.caller().AuthorizeSteps(n, node.SetProvision{CleanSteps: update, ServiceSteps: update}, nil)
 	readsCauses := redactedFields["last_error"].rule.Allows(r.who, t) && redactedFields["driver_internal_info"].rule.Allows(r.who, t)
 	return refusal == nil && readsCauses
 }

@@ -185,11 +185,11 @@ func (f forecast) ofUpdate(n *node.Node) (loss.Loss, error) {
 
 func (f forecast) ofProvision(n *node.Node, target string, args map[string]any) (loss.Loss, error) {
 	// No loss depends on the config drive, which would be unpacked for each node.
-	m, err := wire.Provision(target, node.Without(args, "configdrive"), wire.MaxMinor, f.r.runbookFor(n))
+	m, err := wire.Provision(target, node.Without(args, "configdrive"), wire.MaxMinor, f.r.caller().RunbookFor(n))
 	if err != nil {
 		return loss.Loss{}, err
 	}
-	if err := f.r.authorizeSteps(n, m, args["runbook"]); err != nil {
+	if err := f.r.caller().AuthorizeSteps(n, m, args["runbook"]); err != nil {
 		return loss.Loss{}, err
 	}
 	m.Returns = f.spec.ReturnsFreeNodes()

@@ -117,5 +117,5 @@ func (r *request) guardWrittenSteps(m node.Msg) error {
 }
 
 func (r *request) guardRunbookSteps(steps []node.StepSpec) error {
-	return cmp.Or(r.requireSteps(steps, policy.Target{}), r.caller().GuardStepURLs(steps))
+	return cmp.Or(r.caller().RequireSteps(steps, policy.Target{}), r.caller().GuardStepURLs(steps))
 }

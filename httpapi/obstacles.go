@@ -4,17 +4,12 @@
 package httpapi
 
 import (
-	"fmt"
-	"slices"
 	"time"
 
 	"ferrite/httpapi/internal/obstacle"
 	"ferrite/httpapi/internal/openapi"
 	"ferrite/httpapi/policy"
-	"ferrite/internal/errcode"
 	"ferrite/node"
-	"ferrite/node/gate"
-	"ferrite/node/protection"
 )
 
 var (
@@ -52,19 +47,6 @@ func (s *Server) obstacleViewer(who policy.Principal) *obstacle.Viewer {
 		v.DoubtSince = s.cfg.Doubts.Status().since()
 	}
 	return v
-}
-
-// refuseInMaintenance is Ironic's refusal of a deployment, which comes before its body is read. It goes on with the other obstacles, so
-// that nobody has to end the maintenance to learn of them.
-func (r *request) refuseInMaintenance(n *node.Node, target string) error {
-	text := fmt.Sprintf("The provisioning operation can't be performed on node %s because it's in maintenance mode.", n.UUID)
-	others := slices.DeleteFunc(r.s.obstacleViewer(r.who).Stopping(n, node.DeclaredActs(node.SetProvision{Verb: target})), func(p protection.Protection) bool {
-		return p.Kind == gate.Maintenance
-	})
-	if len(others) > 0 {
-		text += " " + protection.Describe(n, others)
-	}
-	return errcode.Mark(errcode.Maintenance, invalid("%s", text))
 }
 
 // since returns when the first evidence was found; zero = there is none.

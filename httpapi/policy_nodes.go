@@ -7,48 +7,12 @@ import (
 	"cmp"
 	"slices"
 
-	"ferrite/httpapi/internal/ops"
 	"ferrite/httpapi/policy"
 	"ferrite/node"
 	"ferrite/node/inventory"
 	"ferrite/node/inventory/wire"
 	"ferrite/persistence"
 )
-
-// authorizeSteps checks the steps of a provision request. runbook is the argument that has led to them; nil = the caller wrote them.
-func (r *request) authorizeSteps(n *node.Node, m node.SetProvision, runbook any) error {
-	steps := slices.Concat(m.CleanSteps, m.DeploySteps, m.ServiceSteps)
-	own := steps
-	if runbook != nil { // runbookFor has checked the others
-		own = m.DeploySteps
-	}
-
-	for _, check := range []struct {
-		applies bool
-		rule    string
-	}{
-		{slices.ContainsFunc(steps, func(s node.StepSpec) bool { return s.Interface == "vendor" }), "node:vendor_passthru"},
-		{runbook == nil && len(m.CleanSteps) > 0, "node:set_provision_state:clean_steps"},
-		{runbook == nil && len(m.ServiceSteps) > 0, "node:set_provision_state:service_steps"},
-	} {
-		rule := policy.Must(check.rule)
-		if check.applies && !rule.Allows(r.who, targetOf(n)) {
-			return ops.DeniedOn(rule, r.who, targetOf(n))
-		}
-	}
-	return r.requireSteps(own, targetOf(n))
-}
-
-// requireSteps applies the rules that policy files have for single steps.
-func (r *request) requireSteps(steps []node.StepSpec, t policy.Target) error {
-	for _, step := range steps {
-		rule := r.who.StepRule(step.Interface, step.Step)
-		if rule != nil && !rule.Allows(r.who, t) {
-			return ops.DeniedOn(rule, r.who, t)
-		}
-	}
-	return nil
-}
 
 // redactedFields are the fields of a node that have a rule of their own, with the JSON that Ironic shows in their place.
 var redactedFields = map[string]struct {
@@ -105,20 +69,4 @@ func orderAsShown[T any](compare func(a, b *T) int, redact func(x any, field str
 		}
 		return compare(a, b)
 	}
-}
-
-// authorizeChildSteps requires the right to provision each child that a request's steps run on: a tenant's machine may hold a DPU of the operator.
-func (r *request) authorizeChildSteps(parent *node.Node, m node.SetProvision) (err error) {
-	steps := slices.DeleteFunc(slices.Concat(m.DeploySteps, m.CleanSteps, m.ServiceSteps), func(st node.StepSpec) bool { return !st.OnChildren })
-	if len(steps) == 0 {
-		return nil
-	}
-	r.s.cfg.Store.Nodes(nil, func(n *node.Node) bool {
-		reaches := func(st node.StepSpec) bool { return len(st.Children) == 0 || slices.Contains(st.Children, n.UUID) }
-		if n.ParentNode == parent.UUID && slices.ContainsFunc(steps, reaches) {
-			err = r.require(r.route.rule, targetOf(n))
-		}
-		return err == nil
-	})
-	return err
 }

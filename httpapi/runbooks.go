@@ -4,14 +4,11 @@
 package httpapi
 
 import (
-	"cmp"
 	"net/http"
 	"slices"
-	"strings"
 
 	"ferrite/httpapi/internal/openapi"
 	"ferrite/httpapi/policy"
-	"ferrite/node"
 	"ferrite/node/inventory"
 	"ferrite/node/inventory/wire"
 )
@@ -138,36 +135,4 @@ func (r *request) runbookTraits(change func(now []string) []string) error {
 	}
 	r.empty(http.StatusNoContent)
 	return nil
-}
-
-// runbookFor finds a runbook that may run on a node.
-func (r *request) runbookFor(n *node.Node) func(ident string) (*inventory.Runbook, error) {
-	return func(ident string) (*inventory.Runbook, error) {
-		x, err := runbooks.one(r, ident)
-		if err == nil {
-			err = r.authorizeRunbook(x, n)
-		}
-		if err == nil && !x.Fits(n) {
-			err = invalid("Runbook %s is not for node %s: wanted a node with one of the traits %s, found %s.",
-				x.Name, n.UUID, strings.Join(x.Wants(), ", "), cmp.Or(strings.Join(n.Traits, ", "), "none"))
-		}
-		return x, err
-	}
-}
-
-// authorizeRunbook checks the use of a runbook. An operator has approved the steps of one that is public or has no owner.
-func (r *request) authorizeRunbook(x *inventory.Runbook, n *node.Node) error {
-	use := policy.Must("runbook:use")
-	if x.Public && !use.Overridden(r.who) {
-		return nil
-	}
-
-	err := r.require(use, policy.Target{Owner: x.PlacedOwner})
-	if err != nil || x.Public {
-		return err
-	}
-	if x.PlacedOwner != "" {
-		err = r.requireSteps(x.Steps, targetOf(n))
-	}
-	return cmp.Or(err, r.caller().GuardStepURLs(x.Steps))
 }

@@ -17,7 +17,7 @@ import (
 // deploymentSchema requires no image, because a rebuild and an installer need none.
 func deploymentSchema() openapi.Schema { return openapi.Partial[instance.Request]("Deployment") }
 
-// provisionMembers describes provisionArgs.
+// provisionMembers describes ops.ProvisionArgs.
 func provisionMembers() []any {
 	steps := openapi.Array(openapi.Object("interface!", "string", "step!", "string", "args", "object", "priority", "int"))
 	drive := openapi.Schema{"type": []string{"string", "object"}}

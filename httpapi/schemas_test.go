@@ -11,6 +11,7 @@ import (
 	"github.com/stretchr/testify/assert"
 
 	"ferrite/httpapi/internal/openapi"
+	"ferrite/httpapi/internal/ops"
 	"ferrite/node/inventory"
 	"ferrite/node/inventory/hardware"
 )
@@ -28,5 +29,5 @@ func TestOpenAPIDescribesAllThatAJobTakes(t *testing.T) {
 
 	assert.Len(t, args, len(jobVerbs))
 	assert.ElementsMatch(t, hardware.UpdateArgs, names(args[inventory.JobFirmware]))
-	assert.Subset(t, names(args[inventory.JobProvision]), provisionArgs)
+	assert.Subset(t, names(args[inventory.JobProvision]), ops.ProvisionArgs)
 }

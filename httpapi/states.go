@@ -87,75 +87,23 @@ func setPower(r *request) error {
 	return nil
 }
 
-// provisionArgs are the arguments of PUT states/provision besides its target.
-var provisionArgs = []string{
-	"configdrive", "clean_steps", "deploy_steps", "rescue_password", "disable_ramdisk", "service_steps", "runbook",
-}
-
-// setProvision checks in the order of spec fsm.json request_check_order; package node checks the FSM. If an argument is wrong and the FSM
-// would refuse too, the refusal is left to the FSM: both are 400.
 func setProvision(r *request) error {
-	args, err := r.arguments(append([]string{"target"}, provisionArgs...)...)
+	n, target, args, err := r.targeted(ops.ProvisionArgs)
 	if err := cmp.Or(r.checkBesideDrive(args), err); err != nil {
 		return err
 	}
-	target, err := param.String(args, "target")
-	if err != nil {
-		return err
-	}
-	return r.provision(target, args)
-}
-
-// provision sends a verb to the node in the path.
-func (r *request) provision(target string, args map[string]any) error {
-	n, err := r.theNode()
-	if err != nil {
-		return err
-	}
-	since, known := node.VerbSince(target, "")
-	if known && since > r.minor() {
-		return param.TooNew("target "+target, since)
-	}
-	if n.Maintenance && node.ArgumentsOf(target) == node.FlowDeploy {
-		return r.refuseInMaintenance(n, target)
-	}
-	if !known {
-		return invalid("The requested action \"%s\" could not be understood.", target)
-	}
-	m, err := wire.Provision(target, args, r.minor(), r.runbookFor(n))
-	if err != nil {
-		return err
-	}
-	m.Project = r.who.Project
-	m.Returns = r.job != nil && r.job.returnsFree
-	if err := r.authorizeSteps(n, m, args["runbook"]); err != nil {
-		return err
-	}
-	if err := r.caller().GuardProvisionURLs(n, m, args["runbook"] != nil); err != nil {
-		return err
-	}
-	if since, _ := node.VerbSince(target, n.ProvisionState); since > r.minor() {
-		return param.TooNew("target "+target+" in state "+string(n.ProvisionState), since)
-	}
-	if err := r.authorizeChildSteps(n, m); err != nil {
-		return err
-	}
-	m.FailFlow = r.failsFlows()
 
 	r.ctx.Request.ResetBody() // it may be a second copy of a large drive
 	r.addStatesReceipt()
 	ctx, _ := r.meta()
 	caller := r.caller()
 	caller.AsksOnce = r.job == nil
-	if err := caller.Provision(ctx, n, m); err != nil {
+	if err := caller.SetProvision(ctx, n, ops.ProvisionRequest{Target: target, Args: args, Returns: r.job != nil && r.job.returnsFree}); err != nil {
 		return err
 	}
 	r.accepted("/v1/nodes/" + r.param(0) + "/states")
 	return nil
 }
-
-// failsFlows reports whether preflight_failure fail applies to the request. A dry run is there to report refusals.
-func (r *request) failsFlows() bool { return r.s.cfg.FailFlows && (r.job == nil || !r.job.dryRun) }
 
 // setRaid stores the target RAID configuration for cleaning (spec api-endpoints.md, PUT states/raid).
 func setRaid(r *request, n *node.Node) error {

@@ -13,6 +13,7 @@ import (
 
 	"ferrite/deploy/instance"
 	"ferrite/httpapi/internal/ops/quota"
+	"ferrite/httpapi/internal/param"
 	"ferrite/httpapi/policy"
 	"ferrite/internal/errcode"
 	"ferrite/node"
@@ -31,20 +32,26 @@ const deployQueueWait = 20 * time.Second
 // deployTries is how often a plan is made while others keep changing its node.
 const deployTries = 5
 
-// Deploy installs a node that is available, or whose deployment has failed.
-func Deploy(ctx context.Context, c Caller, q Installation) (instance.Answer, error) {
-	q.Rebuild = false
-	return c.install(ctx, q)
+// ParseInstallation reads and checks a deployment or a rebuild. several says that it is for a job.
+func ParseInstallation(value any, rebuild, several bool) (instance.Request, error) {
+	q := instance.Request{Rebuild: rebuild}
+	if args, ok := value.(map[string]any); ok && args["configdrive"] != nil { // it is too large for further copies
+		q.Configdrive = args["configdrive"]
+		value = node.Without(args, "configdrive")
+	}
+
+	if err := param.DecodeKnown("deployment", wire.AppendValue(nil, value), &q); err != nil {
+		return q, err
+	}
+	if err := q.Check(several); err != nil {
+		return q, invalid("Cannot %s: %s.", node.VerbEvent(q.Verb()), err)
+	}
+	return q, nil
 }
 
-// Rebuild installs a node again that has an instance, with a new image or config drive if the request has one.
-func Rebuild(ctx context.Context, c Caller, q Installation) (instance.Answer, error) {
-	q.Rebuild = true
-	return c.install(ctx, q)
-}
-
-// install lets the requests for one node take turns, so that each is judged by what the one before has made of it.
-func (c Caller) install(ctx context.Context, q Installation) (instance.Answer, error) {
+// Install deploys a node that is available or whose deployment has failed, or rebuilds one that has an instance.
+// The requests for one node take turns, so that each is judged by what the one before has made of it.
+func (c Caller) Install(ctx context.Context, q Installation) (instance.Answer, error) {
 	c.Meta.Minor = wire.MaxMinor // P6
 	if q.DryRun {
 		c.Meta.DryRun, c.Meta.Waits = true, true

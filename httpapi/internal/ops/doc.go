@@ -17,7 +17,7 @@
 //
 // # Usage
 //
-//	answer, err := ops.Deploy(ctx, caller, ops.Installation{Node: uuid, Request: q})
+//	answer, err := caller.Install(ctx, ops.Installation{Node: uuid, Request: q})
 //
 // # Concurrency and failure
 //
