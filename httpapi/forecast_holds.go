@@ -7,6 +7,7 @@ import (
 	"slices"
 
 	"ferrite/httpapi/internal/loss"
+	"ferrite/httpapi/internal/ops"
 	"ferrite/httpapi/policy"
 	"ferrite/node"
 	"ferrite/node/gate"
@@ -25,7 +26,7 @@ func (f forecast) maintenanceOf(targets []inventory.JobTarget) *loss.Maintenance
 		request = node.SetMaintenance{On: true, Reason: reasonIn([]byte(f.body))}
 		return &loss.Maintenance{Request: request, Routine: node.Hold{Kind: node.HoldBatch, Reason: request.Reason}}
 	case f.spec.Verb == inventory.JobMaintenance:
-		request = endMaintenanceOf([]byte(f.body))
+		request = ops.MaintenanceEnd([]byte(f.body))
 		request.Reason = reasonIn([]byte(f.body))
 	case f.spec.Verb != inventory.JobPatch || !unsetsMaintenance(f.body):
 		return nil
@@ -70,7 +71,7 @@ func (f forecast) ofMaintenance(n *node.Node) (_ loss.Loss, err error) {
 	case m.Request.Reason != "":
 		m.Request.Only = n.ReasonNamed(m.Request.Reason)
 	default:
-		m.Request.Only, err = reasonsIn(f.spec.FieldTerms(), n)
+		m.Request.Only, err = ops.ReasonsIn(f.spec.FieldTerms(), n)
 		if err != nil {
 			return loss.Loss{}, err
 		}

@@ -4,31 +4,26 @@
 package httpapi
 
 import (
-	"cmp"
 	"net/http"
 	"net/url"
 
 	"ferrite/httpapi/internal/loss"
+	"ferrite/httpapi/internal/ops"
 	"ferrite/httpapi/internal/param"
 	"ferrite/node"
-	"ferrite/node/inventory/selector"
 	"ferrite/node/inventory/wire"
 )
 
 const (
 	headerBatch    = "Ferrite-Batch"       // with the value 1: the client sends this request to many nodes
 	headerSelected = "Ferrite-Selected-By" // the field terms by which it has found them, percent-encoded
-	evenIfInUseArg = "even_if_in_use"      // of a job that ends maintenance
-	restoreHoldArg = "restore_hold"        // of one that ends only the hold of a restore
 )
 
-func setMaintenance(r *request) error { return r.beginMaintenance(node.SetMaintenance{On: true}) }
+func setMaintenance(r *request) error { return r.beginMaintenance(false) }
 
-func setSuspicion(r *request) error {
-	return r.beginMaintenance(node.SetMaintenance{On: true, Suspect: true})
-}
+func setSuspicion(r *request) error { return r.beginMaintenance(true) }
 
-func (r *request) beginMaintenance(m node.SetMaintenance) error {
+func (r *request) beginMaintenance(suspect bool) error {
 	args, err := r.arguments("reason")
 	if err != nil {
 		return err
@@ -38,16 +33,13 @@ func (r *request) beginMaintenance(m node.SetMaintenance) error {
 		return invalid("Invalid reason: wanted a string, found %s", wire.Shown(v))
 	}
 
-	m.Reason = reason
-	if r.inBatch() {
-		m.Author = cmp.Or(r.user, "anonymous")
-	}
-
 	n, err := r.theNode()
 	if err != nil {
 		return err
 	}
-	return r.submit(n, m, http.StatusAccepted)
+	r.empty(http.StatusAccepted)
+	ctx, _ := r.meta()
+	return r.caller().BeginMaintenance(ctx, n, reason, suspect)
 }
 
 func clearMaintenance(r *request) error {
@@ -59,20 +51,14 @@ func clearMaintenance(r *request) error {
 	if err != nil {
 		return err
 	}
-
-	m := endMaintenanceOf(r.ctx.PostBody())
-	if m.Only == nil {
-		m.Only, err = r.selectedReasons(n)
-	}
-	if err != nil {
-		return err
-	}
-	return r.submit(n, m, http.StatusAccepted)
+	r.empty(http.StatusAccepted)
+	ctx, _ := r.meta()
+	return r.caller().EndMaintenance(ctx, n, ops.MaintenanceEnd(r.ctx.PostBody()))
 }
 
 // endReason is POST /v1/x/nodes/{node}/maintenance/end.
 func endReason(r *request) error {
-	args, err := r.arguments("reason", evenIfInUseArg)
+	args, err := r.arguments("reason", ops.EvenIfInUseArg)
 	if err != nil {
 		return err
 	}
@@ -85,7 +71,7 @@ func endReason(r *request) error {
 		return err
 	}
 
-	m := endMaintenanceOf(r.ctx.PostBody())
+	m := ops.MaintenanceEnd(r.ctx.PostBody())
 	m.Only = n.ReasonNamed(reason)
 	endsNothing := len(n.HoldsAfter(m)) == len(n.Holds())
 	if endsNothing && r.job == nil { // a job was checked as a whole
@@ -96,38 +82,16 @@ func endReason(r *request) error {
 	return r.submit(n, m, http.StatusAccepted)
 }
 
-// selectedReasons returns the reasons for maintenance by which a job or a client has selected a node; nil = it has not.
-func (r *request) selectedReasons(n *node.Node) (*node.Reasons, error) {
-	terms, err := r.selectedBy()
-	if err != nil {
-		return nil, err
-	}
-	return reasonsIn(terms, n)
-}
-
-// selectedBy returns the field terms by which the request's node was found.
-func (r *request) selectedBy() (string, error) {
-	if r.job != nil {
-		return r.job.fieldTerms, nil
+func (o requestOrigin) SelectedBy() (string, error) {
+	if o.r.job != nil {
+		return o.r.job.fieldTerms, nil
 	}
 
-	terms, err := url.PathUnescape(string(r.ctx.Request.Header.Peek(headerSelected)))
+	terms, err := url.PathUnescape(string(o.r.ctx.Request.Header.Peek(headerSelected)))
 	if err != nil {
 		return "", invalid("Invalid %s: %s", headerSelected, err)
 	}
 	return terms, nil
-}
-
-func reasonsIn(fieldTerms string, n *node.Node) (*node.Reasons, error) {
-	if fieldTerms == "" {
-		return nil, nil
-	}
-
-	s, err := selector.Parse(fieldTerms)
-	if err != nil {
-		return nil, invalid("Invalid selector: %s", err)
-	}
-	return s.Reasons(n), nil
 }
 
 func maintenanceJobBody(target string, args map[string]any, _ any) (any, error) {
@@ -148,16 +112,16 @@ func maintenanceJobBody(target string, args map[string]any, _ any) (any, error) 
 
 // endMaintenanceBody is empty, as in Ironic's request, unless the job ends only one reason or the hold of a restore, or also "may be in use".
 func endMaintenanceBody(args map[string]any) (any, error) {
-	if args[restoreHoldArg] == true {
-		return args, param.Only(args, restoreHoldArg)
+	if args[ops.RestoreHoldArg] == true {
+		return args, param.Only(args, ops.RestoreHoldArg)
 	}
 
-	even, isBool := args[evenIfInUseArg].(bool)
-	if !isBool && args[evenIfInUseArg] != nil {
-		return nil, invalid("Invalid %s: wanted true or false, found %s", evenIfInUseArg, wire.Shown(args[evenIfInUseArg]))
+	even, isBool := args[ops.EvenIfInUseArg].(bool)
+	if !isBool && args[ops.EvenIfInUseArg] != nil {
+		return nil, invalid("Invalid %s: wanted true or false, found %s", ops.EvenIfInUseArg, wire.Shown(args[ops.EvenIfInUseArg]))
 	}
 
-	err := param.Only(args, "reason", evenIfInUseArg)
+	err := param.Only(args, "reason", ops.EvenIfInUseArg)
 	if !even && args["reason"] == nil {
 		return nil, err
 	}
@@ -168,15 +132,6 @@ func endMaintenanceBody(args map[string]any) (any, error) {
 func reasonIn(body []byte) string {
 	args, _ := wire.DecodeObject(body) // maintenanceJobBody has made it
 	return node.Text(args["reason"])
-}
-
-// endMaintenanceOf returns the message for such a body.
-func endMaintenanceOf(body []byte) node.SetMaintenance {
-	args, _ := wire.DecodeObject(body) // Ironic ignores any body
-	if args[restoreHoldArg] == true {
-		return node.SetMaintenance{Only: &node.Reasons{Restore: true}}
-	}
-	return node.SetMaintenance{EvenIfInUse: args[evenIfInUseArg] == true}
 }
 
 // inBatch reports whether a job or a command sends the request to many nodes (G3).

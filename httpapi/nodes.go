@@ -12,6 +12,7 @@ import (
 	"github.com/google/uuid"
 
 	"ferrite/httpapi/internal/openapi"
+	"ferrite/httpapi/internal/ops"
 	"ferrite/httpapi/internal/ops/driverswitch"
 	"ferrite/httpapi/internal/ops/quota"
 	"ferrite/httpapi/internal/param"
@@ -161,23 +162,26 @@ func patchNode(r *request) error {
 	return nil
 }
 
-// update applies ops to n and hands the result to its owner.
-func (r *request) update(n *node.Node, ops []wire.Op, o updateOptions) (*node.Node, error) {
-	if err := r.caller().AuthorizePatch(n, ops); err != nil {
+// update applies changes to n and hands the result to its owner.
+func (r *request) update(n *node.Node, changes []wire.Op, o updateOptions) (*node.Node, error) {
+	if err := r.caller().AuthorizePatch(n, changes); err != nil {
 		return nil, err
 	}
-	edited, err := r.withEditedDrive(n, ops)
+	edited, err := r.withEditedDrive(n, changes)
 	if err != nil {
 		return nil, err
 	}
-	m, err := wire.PatchNode(edited, ops, r.minor())
+	m, err := wire.PatchNode(edited, changes, r.minor())
 	if err != nil {
 		return nil, err
 	}
 	m.ResetInterfaces = o.resetInterfaces
 	m.Enrolls = o.enrolls
 	if slices.Contains(m.Changed, "maintenance") && !m.Want.Maintenance {
-		m.Only, err = r.selectedReasons(n)
+		terms, err := requestOrigin{r}.SelectedBy()
+		if err == nil {
+			m.Only, err = ops.ReasonsIn(terms, n)
+		}
 		if err != nil {
 			return nil, err
 		}

@@ -45,7 +45,7 @@ func newJobSchema() openapi.Schema {
 
 	power := openapi.Object("timeout", "int", ops.BrokenUpdateArg, "bool")
 	provision := openapi.Object(append(provisionMembers(), deploymentArg, deploymentSchema())...)
-	maintenance := openapi.Object("reason", "string", evenIfInUseArg, "bool", restoreHoldArg, "bool")
+	maintenance := openapi.Object("reason", "string", ops.EvenIfInUseArg, "bool", ops.RestoreHoldArg, "bool")
 	baseline := openapi.Object("digest", "string", "disable_ramdisk", "bool", mixedModelsOption, "bool")
 	firmware := openapi.Object(
 		"component!", "string", "url!", "string", "checksum", "string", "source", openapi.Enum("http", "local", "upload"),

@@ -90,6 +90,8 @@ type Origin interface {
 	Leave()
 	// Tell adds keys and values to its own audit line. Nothing secret may be among them.
 	Tell(args ...any)
+	// SelectedBy returns the field terms of the selector that has found its node; "" = there are none.
+	SelectedBy() (string, error)
 }
 
 // Waiting gives up the caller's work slot, and returns the context for a call to the conductors.
