@@ -53,6 +53,13 @@ func (r *request) do(nodeUUID string, m node.Msg) (any, error) {
 	return r.caller().Send(ctx, nodeUUID, m)
 }
 
+// ask is do for a reply of type T.
+func ask[T any](r *request, nodeUUID string, m node.Msg) (T, error) {
+	r.node, r.validator.once = nodeUUID, true
+	ctx, _ := r.meta()
+	return ops.Ask[T](ctx, r.caller(), nodeUUID, m)
+}
+
 // requestOrigin is a request as an ops.Origin.
 type requestOrigin struct{ r *request }
 

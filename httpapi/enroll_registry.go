@@ -39,13 +39,6 @@ func (g registry) Rule(q intake.Request) *policy.Rule {
 	return found.Route(q.Method).rule
 }
 
-func (g registry) Resolve(n *node.Node) error { return g.r.references(n) }
-
-func (g registry) Update(n *node.Node, changes []wire.Op) error {
-	_, err := g.r.update(n, changes, updateOptions{enrolls: true})
-	return err
-}
-
 func (g registry) Check(to intake.Collection, body map[string]any) error {
 	return partKinds[to].checkNew(g.r, body)
 }

@@ -131,11 +131,7 @@ func (r *request) named(to wire.Target, ident string) (string, error) {
 		if n := r.lookupNode(ident); n != nil {
 			found = n.UUID
 		}
-	case wire.ToChassis:
-		if c, ok := persistence.One[inventory.Chassis](r.s.cfg.Store, strings.ToLower(ident)); ok {
-			found = c.UUID
-		}
-	case wire.ToPortgroup:
+	default: // only nodes refer to chassis
 		if g, ok := persistence.One[inventory.Portgroup](r.s.cfg.Store, strings.ToLower(ident)); ok && r.visible(g) {
 			found = g.UUID
 		}

@@ -39,11 +39,7 @@ func (r *request) checkIfMatch() error {
 	return nil
 }
 
-// checkPatchBase compares If-Match with the record that a PATCH is applied to. An update names that version itself, so conductors of every
-// release enforce it.
-func (r *request) checkPatchBase(version uint64) error { return r.precondition.Check("PATCH", version) }
-
-// forwardedPrecondition is the precondition that the writer must check; see checkPatchBase for why PATCH has none.
+// forwardedPrecondition is the precondition that the writer must check; a PATCH names its version itself.
 func (r *request) forwardedPrecondition() node.Precondition {
 	if r.route != nil && r.route.method == patch {
 		return node.Precondition{}

@@ -13,7 +13,6 @@ import (
 
 	"ferrite/httpapi/internal/openapi"
 	"ferrite/httpapi/internal/ops"
-	"ferrite/httpapi/internal/ops/driverswitch"
 	"ferrite/httpapi/internal/ops/quota"
 	"ferrite/httpapi/internal/param"
 	"ferrite/httpapi/policy"
@@ -62,7 +61,7 @@ func createNode(r *request) error {
 	if err := r.caller().AdmitNode(n); err != nil {
 		return err
 	}
-	if err := r.references(n); err != nil {
+	if err := r.caller().Resolve(n); err != nil {
 		return err
 	}
 
@@ -78,27 +77,6 @@ func createNode(r *request) error {
 	}
 	r.location("/v1/nodes/" + made.UUID)
 	r.showNode(http.StatusCreated, made, wire.Nodes.Detail(r.minor()))
-	return nil
-}
-
-// mostAncestors bounds the search for a parent cycle, since one may already exist.
-const mostAncestors = 100
-
-// references resolves the references in a node's fields and refuses a parent cycle.
-func (r *request) references(n *node.Node) error {
-	self := r.node
-	err := resolve(r, wire.Nodes, n)
-	r.node = self
-	if err != nil {
-		return err
-	}
-	up, _ := r.s.cfg.Store.Node(n.ParentNode)
-	for steps := 0; up != nil && steps < mostAncestors; steps++ {
-		if up.UUID == n.UUID {
-			return invalid("Node %s cannot be its own parent, nor that of one of its parents.", n.UUID)
-		}
-		up, _ = r.s.cfg.Store.Node(up.ParentNode)
-	}
 	return nil
 }
 
@@ -137,24 +115,16 @@ func (r *request) showFields(names []string) error {
 }
 
 func patchNode(r *request) error {
-	ops, err := wire.Nodes.ParsePatch(r.ctx.PostBody(), r.minor())
+	changes, err := wire.Nodes.ParsePatch(r.ctx.PostBody(), r.minor())
 	if err != nil {
 		return err
 	}
-	reset, err := r.resetInterfaces(ops)
+	reset, err := r.resetInterfaces(changes)
 	if err != nil {
 		return err
 	}
-	done, err := patched(r, func() (*node.Node, error) {
-		n, err := r.theNode()
-		if err != nil {
-			return nil, err
-		}
-		if err := r.checkPatchBase(n.Outer); err != nil {
-			return nil, err
-		}
-		return r.update(n, ops, updateOptions{resetInterfaces: reset})
-	})
+	ctx, _ := r.meta()
+	done, err := r.caller().PatchNode(ctx, string(r.ctx.Path()), r.theNode, ops.Patch{Ops: changes, Base: r.precondition, ResetInterfaces: reset})
 	if err != nil {
 		return err
 	}
@@ -162,87 +132,8 @@ func patchNode(r *request) error {
 	return nil
 }
 
-// update applies changes to n and hands the result to its owner.
-func (r *request) update(n *node.Node, changes []wire.Op, o updateOptions) (*node.Node, error) {
-	if err := r.caller().AuthorizePatch(n, changes); err != nil {
-		return nil, err
-	}
-	edited, err := r.withEditedDrive(n, changes)
-	if err != nil {
-		return nil, err
-	}
-	m, err := wire.PatchNode(edited, changes, r.minor())
-	if err != nil {
-		return nil, err
-	}
-	m.ResetInterfaces = o.resetInterfaces
-	m.Enrolls = o.enrolls
-	if slices.Contains(m.Changed, "maintenance") && !m.Want.Maintenance {
-		terms, err := requestOrigin{r}.SelectedBy()
-		if err == nil {
-			m.Only, err = ops.ReasonsIn(terms, n)
-		}
-		if err != nil {
-			return nil, err
-		}
-	}
-	m, err = r.switchDriver(n, m)
-	if err != nil {
-		return nil, err
-	}
-	m.Want = r.keepEqualDrive(n, m.Want)
-	if slices.Contains(m.Changed, "driver_info") {
-		if err := r.caller().GuardBMCAddress(n.DriverInfo, m.Want.DriverInfo); err != nil {
-			return nil, err
-		}
-	}
-	if err := r.caller().GuardNodeURLs(n, m.Want); err != nil {
-		return nil, err
-	}
-
-	release, err := r.caller().Reserve(n, func() int { return quota.Growth(n, m.Want) })
-	if err != nil {
-		return nil, err
-	}
-	defer release()
-
-	if !slices.Contains(m.Changed, "chassis_uuid") && !slices.Contains(m.Changed, "parent_node") {
-		return ask[*node.Node](r, n.UUID, m)
-	}
-	check := node.Node{UUID: n.UUID}
-	for _, f := range m.Changed {
-		switch f {
-		case "chassis_uuid":
-			check.ChassisUUID = m.Want.ChassisUUID
-		case "parent_node":
-			if m.Want.ParentNode != n.ParentNode {
-				check.ParentNode = m.Want.ParentNode
-			}
-		}
-	}
-	if err := r.references(&check); err != nil {
-		return nil, err
-	}
-	if check.ParentNode != "" {
-		m.Want.ParentNode = check.ParentNode
-	}
-	if check.ChassisUUID != "" {
-		m.Want.ChassisUUID = check.ChassisUUID
-	}
-	return ask[*node.Node](r, n.UUID, m)
-}
-
-// switchDriver completes a change of the driver. That writes driver_info, so the caller needs the right to do so.
-func (r *request) switchDriver(n *node.Node, m node.UpdateNode) (node.UpdateNode, error) {
-	m, err := driverswitch.Complete(r.s.cfg.Hardware, n, m)
-	if err != nil || !m.SwitchesDriver {
-		return m, err
-	}
-	return m, r.caller().AuthorizePatch(n, []wire.Op{{Op: "add", Path: "/driver_info", Parts: []string{"driver_info"}}})
-}
-
 // resetInterfaces reads ?reset_interfaces=, which only goes with a change of driver.
-func (r *request) resetInterfaces(ops []wire.Op) (bool, error) {
+func (r *request) resetInterfaces(changes []wire.Op) (bool, error) {
 	text, ok := r.arg("reset_interfaces")
 	if !ok {
 		return false, nil
@@ -254,7 +145,7 @@ func (r *request) resetInterfaces(ops []wire.Op) (bool, error) {
 	if err != nil || !reset {
 		return false, err
 	}
-	if slices.ContainsFunc(ops, func(op wire.Op) bool { return op.Path == "/driver" }) {
+	if slices.ContainsFunc(changes, func(op wire.Op) bool { return op.Path == "/driver" }) {
 		return true, nil
 	}
 	return false, invalid("The reset_interfaces parameter can only be used when changing the node's driver.")
@@ -320,6 +211,3 @@ func (r *request) warnOfSharedBMC(n *node.Node, found map[string]node.Validity) 
 		found["power"] = v
 	}
 }
-
-// updateOptions are the fields of node.UpdateNode that no operation of a patch sets.
-type updateOptions struct{ resetInterfaces, enrolls bool }

@@ -8,6 +8,7 @@ import (
 	"slices"
 
 	"ferrite/httpapi/internal/openapi"
+	"ferrite/httpapi/internal/ops"
 	"ferrite/httpapi/policy"
 	"ferrite/node/inventory"
 	"ferrite/node/inventory/wire"
@@ -118,7 +119,7 @@ func removeRunbookTrait(r *request) error {
 
 // runbookTraits changes the traits of the runbook in the path.
 func (r *request) runbookTraits(change func(now []string) []string) error {
-	_, err := patched(r, func() (*inventory.Runbook, error) {
+	_, err := ops.Patched(r.caller(), string(r.ctx.Path()), func() (*inventory.Runbook, error) {
 		x, err := runbooks.one(r, r.param(0))
 		if err != nil {
 			return nil, err

@@ -43,7 +43,6 @@ type Server struct {
 	metrics  fasthttp.RequestHandler // nil = none
 	requests sync.Pool               // *request
 	markers  listcache.Markers
-	patches  limits.Turns[string] // by path
 	repeats  limits.Turns[string] // by the ID of a receipt
 	gate     *limits.Gate
 	quota    *quota.Quota

@@ -12,6 +12,7 @@ import (
 	"ferrite/deploy/preflight"
 	"ferrite/httpapi/internal/limits"
 	"ferrite/httpapi/internal/obstacle"
+	"ferrite/httpapi/internal/ops/driverswitch"
 	"ferrite/httpapi/internal/ops/namedimages"
 	"ferrite/httpapi/internal/ops/quota"
 	"ferrite/httpapi/internal/replica"
@@ -46,6 +47,7 @@ type Site struct {
 	NameRequesters bool
 
 	installations limits.Turns[string] // by node UUID
+	patches       limits.Turns[string] // by path
 }
 
 // Members knows which conductor manages a node.
@@ -63,7 +65,7 @@ type Commands interface {
 // Hardware knows the drivers.
 type Hardware interface {
 	preflight.Planner
-	Drivers() node.Drivers
+	driverswitch.Hardware
 }
 
 // Caller is the one for whom an operation runs: a client, or the creator of a job.
@@ -125,6 +127,17 @@ func (c Caller) Send(ctx context.Context, nodeUUID string, m node.Msg) (any, err
 	defer cancel()
 
 	return c.Commands.Do(ctx, nodeUUID, c.Meta, m)
+}
+
+// Ask sends m to a node's owner, adds it to the audit line, and returns the reply as a T.
+func Ask[T any](ctx context.Context, c Caller, nodeUUID string, m node.Msg) (T, error) {
+	c.Tell(node.HandlingOf(m).Told...)
+	reply, err := c.Send(ctx, nodeUUID, m)
+	t, ok := reply.(T)
+	if err == nil && !ok {
+		err = refuse(node.Internal, "%T was answered with %T, wanted %T", m, reply, t)
+	}
+	return t, err
 }
 
 // failsFlows reports whether preflight_failure fail applies. A dry run is there to report refusals.

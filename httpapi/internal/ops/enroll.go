@@ -23,9 +23,6 @@ import (
 type Registry interface {
 	// Rule returns the rule of a request's route.
 	Rule(intake.Request) *policy.Rule
-	// Resolve replaces the names that a node refers to by UUIDs.
-	Resolve(*node.Node) error
-	Update(*node.Node, []wire.Op) error
 
 	// Check makes those checks of a new part that do not need its node.
 	Check(intake.Collection, map[string]any) error

@@ -119,7 +119,7 @@ func (e enroller) newNode(w intake.Create) (*node.Node, error) {
 	if err := e.AdmitNode(n); err != nil {
 		return nil, err
 	}
-	return n, e.q.Into.Resolve(n)
+	return n, e.Resolve(n)
 }
 
 // changesOf returns the message for a patch that the caller may make; nil = the patch is empty.
@@ -175,7 +175,8 @@ func (e enroller) write(ctx context.Context, w intake.Write) error {
 		if err != nil {
 			return err
 		}
-		return e.q.Into.Update(n, ops)
+		_, err = e.update(ctx, n, Patch{Ops: ops, enrolls: true})
+		return err
 	case intake.SetTraits:
 		return e.Command(ctx, n, node.SetTraits{Traits: slices.Compact(slices.Sorted(slices.Values(w)))})
 	case intake.SetMaintenance:
