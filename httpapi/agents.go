@@ -15,6 +15,7 @@ import (
 	"time"
 
 	"ferrite/httpapi/internal/openapi"
+	"ferrite/httpapi/internal/ops"
 	"ferrite/httpapi/internal/param"
 	"ferrite/internal/sched/ctxtime"
 	"ferrite/node"
@@ -127,7 +128,7 @@ func (r *request) outlastTakeover(try func() error) error {
 // showToAgent answers with the node and the agent's configuration. token is a string or nil.
 func (r *request) showToAgent(status int, n *node.Node, token any) {
 	// An agent without root device hints looks its node up again, and chooses the root disk by this copy of the skip list.
-	properties := rootdevice.ForAgent(n.Properties, func() []any { return forecastDisks(r.s.cfg.Store, n).Listed })
+	properties := rootdevice.ForAgent(n.Properties, func() []any { return ops.ForecastDisks(r.s.cfg.Store, n).Listed })
 	r.json(status, wire.AppendValue(r.buffer(), map[string]any{
 		"node": map[string]any{
 			"uuid": n.UUID, "properties": node.MaskForAnyone(properties), "instance_info": node.MaskForAnyone(n.InstanceInfo),

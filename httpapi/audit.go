@@ -24,16 +24,13 @@ func (s *Server) audit(r *request) {
 	r.auditChange(ops.Line{Method: r.method(), Path: r.loggedPath(), Node: r.node, Status: r.ctx.Response.StatusCode(), Told: more})
 }
 
-func (r *request) auditChange(l ops.Line) { r.s.site.LogChange(r.sender(), r.remote(), l) }
+func (r *request) auditChange(l ops.Line) {
+	r.s.site.LogChange(r.sender(), r.ctx.RemoteAddr().String(), l)
+}
 
 // auditLine logs what the caller did.
-func (r *request) auditLine(what ...any) { r.s.site.Log(r.sender(), r.remote(), what...) }
-
-func (r *request) remote() string {
-	if r.job != nil {
-		return "0.0.0.0:0"
-	}
-	return r.ctx.RemoteAddr().String()
+func (r *request) auditLine(what ...any) {
+	r.s.site.Log(r.sender(), r.ctx.RemoteAddr().String(), what...)
 }
 
 // loggedPath is the path without credentials. What people paste in place of a token's name may be a secret of any kind.
@@ -53,10 +50,6 @@ type auditKey struct{}
 
 // tell adds keys and values to the request's audit line. Nothing secret may be among them.
 func (r *request) tell(args ...any) {
-	if r.job != nil {
-		r.job.told = append(r.job.told, args...)
-		return
-	}
 	more, _ := r.ctx.UserValue(auditKey{}).([]any)
 	r.ctx.SetUserValue(auditKey{}, append(more, args...))
 }

@@ -16,9 +16,7 @@ import (
 	"ferrite/httpapi/internal/param"
 	"ferrite/httpapi/policy"
 	"ferrite/node"
-	"ferrite/node/inventory"
 	"ferrite/node/inventory/baseline"
-	"ferrite/node/inventory/hardware"
 	"ferrite/node/inventory/selector"
 	"ferrite/node/inventory/wire"
 )
@@ -144,39 +142,6 @@ func showDrift(r *request) error {
 // captureBaseline is GET /v1/x/nodes/{node}/baseline. It stores nothing.
 func captureBaseline(r *request, n *node.Node) error {
 	return r.marshal(http.StatusOK, baseline.Capture(n, r.s.cfg.Baselines.Reading(n, true)))
-}
-
-// baselineJobBody names the baseline. baselinejob adds its content.
-func baselineJobBody(name string, args map[string]any, _ any) (any, error) {
-	if err := baseline.CheckName(name); err != nil {
-		return nil, invalid("Invalid target: %s.", err)
-	}
-	if _, isText := args["digest"].(string); !isText && args["digest"] != nil {
-		return nil, invalid("Invalid digest: wanted a string, found %s", wire.Shown(args["digest"]))
-	}
-	var withoutRamdisk, mixed bool
-	err := cmp.Or(param.Only(args, "digest", "disable_ramdisk", "allow_mixed_models"), param.Bool(args, "disable_ramdisk", &withoutRamdisk), param.Bool(args, "allow_mixed_models", &mixed))
-	return map[string]any{"baseline": name, "digest": args["digest"], "disable_ramdisk": withoutRamdisk, "allow_mixed_models": mixed}, err
-}
-
-// firmwareWork is what a firmware job does: one update, or what a baseline asks for. hardware.Update documents the methods.
-type firmwareWork interface {
-	Installed(n *node.Node) bool
-	Request(drivers node.Drivers, n *node.Node, target inventory.JobTarget) ([]byte, error)
-	Admit(drivers node.Drivers, targets []inventory.JobTarget, confirmed bool, find func(uuid string) *node.Node) error
-	CheckModels(targets []inventory.JobTarget, find func(uuid string) *node.Node) (warning string, _ error)
-}
-
-// firmwareWorkOf reads the body of a job. The work of any other job than a firmware job is installed nowhere.
-func (s *Server) firmwareWorkOf(spec inventory.JobSpec, body string) firmwareWork {
-	if job := baselinejob.Open(s.cfg.Baselines, spec, body); job != nil {
-		return job
-	}
-	return hardware.UpdateOf(spec, body)
-}
-
-func (r *request) baselineCreator() baselinejob.Creator {
-	return baselinejob.Creator{Source: r.s.cfg.Baselines, Who: r.who, Find: r.s.cfg.Store.Node, Await: r.caller().AwaitDrift}
 }
 
 // baselinesChangedAt returns the watch.Topic.ChangedAt of some valid selectors.

@@ -6,34 +6,25 @@ package httpapi
 import (
 	"cmp"
 	"context"
-	"encoding/json"
 	"net/http"
 	"slices"
 	"strings"
 
-	"github.com/google/uuid"
-
-	"ferrite/httpapi/internal/loss"
+	"ferrite/httpapi/internal/jobs"
 	"ferrite/httpapi/internal/openapi"
-	"ferrite/httpapi/internal/ops/namedimages"
-	"ferrite/httpapi/internal/param"
 	"ferrite/httpapi/internal/receipts"
 	"ferrite/httpapi/policy"
-	"ferrite/internal/errcode"
 	"ferrite/node"
 	"ferrite/node/inventory"
-	"ferrite/node/inventory/hardware"
 	"ferrite/node/inventory/wire"
 )
 
 // Jobs stores bulk jobs; bulk.Jobs implements it and documents the methods.
 type Jobs interface {
+	jobs.Store
 	Create(ctx context.Context, job *inventory.Job, body string, targets []inventory.JobTarget, receipt *node.Receipt) error
 	Cancel(ctx context.Context, id, reason string) (*inventory.Job, error)
-	Get(id string) (*inventory.Job, bool)
 	List() []*inventory.Job
-	Body(id string) (string, bool)
-	Results(job *inventory.Job, from, limit int, states ...inventory.ItemState) ([]inventory.JobResult, error)
 }
 
 func jobRoutes() []route {
@@ -57,10 +48,24 @@ func jobRoutes() []route {
 		doc: openapi.Call("Cancel a job", http.StatusAccepted, nil, progress),
 	}, {
 		method: post, path: "/x/bulk/{job}/retry", rule: policy.Must("bulk:create"), handle: withJobs(retryJob), rank: node.RankBulk,
-		doc: openapi.Call("Retry the failed nodes of a job", http.StatusAccepted, openapi.Object(append(jobOptionMembers(), mixedModelsOption, "bool")...), progress),
+		doc: openapi.Call("Retry the failed nodes of a job", http.StatusAccepted, openapi.Object(append(jobOptionMembers(), jobs.MixedModelsOption, "bool")...), progress),
 
 		keyed: true, replay: replayJob,
 	}}
+}
+
+// newJobs gives package jobs its parts of the server.
+func (s *Server) newJobs() *jobs.Service {
+	c := &s.cfg
+	return &jobs.Service{
+		Site: s.site, Auth: s.auth, Policy: s.policy.Load, Logger: c.Logger, Jobs: c.Jobs, Baselines: c.Baselines, Versions: c.Versions, Problems: c.Problems,
+		Children: c.Children, Holders: c.Holders, DiskUsers: c.DiskUsers, LacksRamdisk: c.LacksRamdisk, TeardownWarnings: c.teardownWarnings,
+	}
+}
+
+// SendJobRequest implements bulk.Sender.
+func (s *Server) SendJobRequest(ctx context.Context, job *inventory.Job, body string, target inventory.JobTarget, ticket node.Ticket) (status int, refusal *node.Error) {
+	return s.jobs.Send(ctx, job, body, target, ticket)
 }
 
 // withJobs hides a route of a server that has no jobs.
@@ -73,91 +78,53 @@ func withJobs(handle func(*request) error) func(*request) error {
 	}
 }
 
+// newJobKeys are the keys of a new job besides its options.
+var newJobKeys = []string{"selector", "verb", "target", "args", "patch"}
+
 // createJob is POST /v1/x/bulk.
 func createJob(r *request) error {
-	args, err := r.jobArguments("selector", "verb", "target", "args", "patch")
+	args, err := r.jobArguments(newJobKeys...)
 	if err != nil {
 		return err
 	}
-	job := &inventory.Job{Spec: inventory.JobSpec{DefaultPace: true, MaxFailures: -1, Wait: true}}
-	body, err := parseJobAction(&job.Spec, args)
+	draft, err := r.s.jobs.New(r.caller(), args)
 	if err != nil {
 		return err
 	}
-	if err := r.prepareJob(job, body, args); err != nil {
-		return err
-	}
-	text, err := param.String(args, "selector")
-	if err != nil {
-		return err
-	}
-	targets, err := r.selectTargets(&job.Spec, text)
-	if err != nil {
-		return err
-	}
-	return r.startJob(job, body, targets, args)
+	return r.startJob(draft)
 }
 
-// retryJob is POST /v1/x/bulk/{job}/retry: a new job for the failed and skipped nodes. It leaves unconfirmed nodes out
-// because their operation may have run.
+// retryJob is POST /v1/x/bulk/{job}/retry.
 func retryJob(r *request) error {
-	args, err := r.jobArguments(mixedModelsOption)
+	args, err := r.jobArguments(jobs.MixedModelsOption)
 	if err != nil {
 		return err
 	}
 	old, err := r.theJob()
-	switch {
-	case err != nil:
-		return err
-	case !old.State.Finished():
-		return errcode.Mark(errcode.Busy,
-			refuse(node.Conflict, "Job %s is %s: wait until it has finished, or cancel it.", old.UUID, old.State))
-	case hidesBody(old.Spec) && !r.created(old):
-		// The body is never shown, so another user would lend their rights to a request that they cannot read.
-		return refuse(node.Forbidden, "Only its creator may retry a %s job: create a new job.", old.Spec.Verb)
-	}
-	results, err := r.s.cfg.Jobs.Results(old, 0, old.Total, inventory.ItemFailed, inventory.ItemSkipped)
 	if err != nil {
 		return err
 	}
-	var targets []inventory.JobTarget
-	for _, x := range results {
-		if x.UUID != "" {
-			targets = append(targets, x.JobTarget)
-		}
-	}
-	body, ok := r.s.cfg.Jobs.Body(old.UUID)
-	if !ok || len(targets) == 0 {
-		return refuse(node.Conflict, "Job %s has no failed or skipped node to retry.", old.UUID)
-	}
-	body, err = retryBody(old.Spec, body, args[mixedModelsOption])
+	draft, err := r.s.jobs.Retry(r.caller(), old, args)
 	if err != nil {
 		return err
 	}
-	job := &inventory.Job{Spec: old.Spec}
-	if err := r.prepareJob(job, body, args); err != nil {
+	return r.startJob(draft)
+}
+
+func (r *request) startJob(d *jobs.Draft) error {
+	job, path := d.Job, "/v1/x/bulk/"+d.Job.UUID
+	r.tell("job", job.UUID, "action", job.Spec.Verb, "target", job.Spec.Target, "nodes", len(d.Targets), "dry_run", job.Spec.DryRun)
+	if r.key != nil {
+		r.receipt = r.key.Receipt(receipts.Answer{Location: path, Created: job.UUID})
+	}
+
+	ctx, cancel := context.WithTimeout(context.Background(), r.s.cfg.CommandWait)
+	defer cancel()
+	if err := r.s.cfg.Jobs.Create(ctx, job, d.Body, d.Targets, r.receipt); err != nil {
 		return err
 	}
-	if !job.Spec.DryRun { // a dry run must not use up the one retry
-		job.RetryOf = old.UUID
-	}
-	return r.startJob(job, body, targets, args)
-}
-
-// hidesBody reports whether a job's request has more in it than the job shows.
-func hidesBody(spec inventory.JobSpec) bool {
-	return spec.Verb == inventory.JobPatch || spec.Verb == inventory.JobProvision
-}
-
-// created reports whether the caller is the creator of a job. Jobs of earlier versions and of http_basic users have a name only.
-func (r *request) created(job *inventory.Job) bool {
-	if job.Project != r.who.Project {
-		return false
-	}
-	if caller := callerOf(job); caller.UserID != "" {
-		return caller.UserID == r.userID
-	}
-	return job.User == r.user
+	r.location(path)
+	return r.marshal(http.StatusAccepted, wire.ShowJob(job))
 }
 
 // jobArguments reads the body of a request that starts a job. It may have the options of every job and the given keys.
@@ -165,78 +132,7 @@ func (r *request) jobArguments(keys ...string) (map[string]any, error) {
 	if err := r.allow(); err != nil {
 		return nil, err
 	}
-	return r.arguments(slices.Concat(keys, jobOptions)...)
-}
-
-// prepareJob applies the options to a job and makes the caller its creator.
-func (r *request) prepareJob(job *inventory.Job, body string, args map[string]any) error {
-	if err := parseJobOptions(&job.Spec, args); err != nil {
-		return err
-	}
-	if err := r.requireJobsRisk(job.Spec, body); err != nil {
-		return err
-	}
-	setPace(&job.Spec, args)
-	job.UUID = uuid.NewString()
-	if v := args["uuid"]; v != nil { // lets a client repeat a POST whose answer was lost
-		id, _ := v.(string)
-		if !wire.IsUUID(id) {
-			return invalid("Invalid uuid: wanted a UUID, found %s", wire.Shown(v))
-		}
-		job.UUID = strings.ToLower(id)
-		if _, exists := r.s.cfg.Jobs.Get(job.UUID); exists { // it may have changed what its selector finds
-			return errcode.Mark(errcode.JobExists, refuse(node.Exists, "A job with UUID %s already exists.", job.UUID))
-		}
-	}
-	caller, err := json.Marshal(r.asCreator())
-	if err != nil {
-		return err
-	}
-	job.User, job.Project, job.Caller, job.RequestID = r.user, r.who.Project, string(caller), r.global
-	return r.authorizeJob(job.Spec, body)
-}
-
-func (r *request) startJob(job *inventory.Job, body string, targets []inventory.JobTarget, args map[string]any) error {
-	body, targets, err := r.baselineCreator().Prepare(&job.Spec, body, targets)
-	if err != nil {
-		return err
-	}
-	body, err = namedimages.Catalog{Store: r.s.cfg.Store}.Pin(body)
-	f, wanted := forecast{r: r, spec: job.Spec, body: body}, hardware.UpdateOf(job.Spec, body)
-	if wanted.Version() != "" {
-		job.Spec.WantVersion()
-	}
-	machines := inventory.Machines{Find: f.find, ChildrenInUse: f.childrenInUse, Skips: wanted.Installed}
-	if err := cmp.Or(err, r.checkJobCalls(job.Spec, targets), r.admitUpdate(job.Spec, body, targets, args, f.find), countInUse(&job.Spec, args, targets, machines)); err != nil {
-		return err
-	}
-	if err := cmp.Or(r.authorizeDeploymentJob(job.Spec, body), f.checkReason(targets)); err != nil {
-		return err
-	}
-	if err := checkWaves(job.Spec, args, len(targets), func() (*loss.Plan, error) { return f.plan(targets) }); err != nil {
-		return err
-	}
-	if err := r.bindToSeen(&job.Spec, args, targets, machines); err != nil {
-		return err
-	}
-	targets = r.arrange(&job.Spec, targets)
-	r.tell("job", job.UUID, "action", job.Spec.Verb, "target", job.Spec.Target, "nodes", len(targets), "dry_run", job.Spec.DryRun)
-	if err := r.storeJob(job, body, targets); err != nil {
-		return err
-	}
-	r.location("/v1/x/bulk/" + job.UUID)
-	return r.marshal(http.StatusAccepted, wire.ShowJob(job))
-}
-
-func (r *request) storeJob(job *inventory.Job, body string, targets []inventory.JobTarget) error {
-	ctx, cancel := context.WithTimeout(context.Background(), r.s.cfg.CommandWait)
-	defer cancel()
-
-	if r.key == nil {
-		return r.s.cfg.Jobs.Create(ctx, job, body, targets, nil)
-	}
-	receipt := r.key.Receipt(receipts.Answer{Location: "/v1/x/bulk/" + job.UUID, Created: job.UUID})
-	return r.s.cfg.Jobs.Create(ctx, job, body, targets, receipt)
+	return r.arguments(slices.Concat(keys, jobs.Options)...)
 }
 
 // cancelJob is POST /v1/x/bulk/{job}/cancel.

@@ -11,9 +11,14 @@ import (
 	"strconv"
 	"strings"
 
+	"ferrite/httpapi/internal/jobs"
+	"ferrite/httpapi/internal/loss"
+	"ferrite/httpapi/internal/openapi"
+	"ferrite/httpapi/policy"
 	"ferrite/internal/errcode"
 	"ferrite/internal/text/prose"
 	"ferrite/internal/text/wording"
+	"ferrite/node"
 	"ferrite/node/inventory"
 	"ferrite/node/inventory/wire"
 )
@@ -36,13 +41,13 @@ func listJobs(r *request) error {
 	if err != nil {
 		return err
 	}
-	jobs := []wire.Job{}
+	shown := []wire.Job{}
 	for _, j := range r.s.cfg.Jobs.List() {
-		if len(jobs) < limit && r.reachesJob(j) && (states == nil || slices.Contains(states, j.State)) {
-			jobs = append(jobs, wire.ShowJob(j))
+		if len(shown) < limit && r.reachesJob(j) && (states == nil || slices.Contains(states, j.State)) {
+			shown = append(shown, wire.ShowJob(j))
 		}
 	}
-	return r.marshal(http.StatusOK, map[string]any{"jobs": jobs})
+	return r.marshal(http.StatusOK, map[string]any{"jobs": shown})
 }
 
 // showJob is GET /v1/x/bulk/{job}.
@@ -125,4 +130,51 @@ func (r *request) intArg(name string, absent, least, most int) (int, error) {
 		return 0, invalid("Invalid %s: wanted an integer from %d to %d, found %.80q", name, least, most, text)
 	}
 	return n, nil
+}
+
+func planRoutes() []route {
+	job := openapi.Lazy(newJobSchema)
+	plan := openapi.For[loss.Plan]("Plan")
+	return []route{{
+		method: post, path: "/x/plan", rule: policy.Must("bulk:create"), handle: showPlan, rank: node.RankBulk, // each node needs the rule of its request
+		doc: openapi.Call("Show what a request would destroy", http.StatusOK, job, plan),
+	}, {
+		method: get, path: "/x/bulk/{job}/plan", rule: policy.Must("bulk:get"), handle: withJobs(strict(showJobPlan)), rank: node.RankBulk,
+		doc: openapi.OK("Show what a job's request would destroy now", plan, "state", jobs.MixedModelsOption),
+	}}
+}
+
+// showPlan is POST /v1/x/plan. It takes the body of a new job, and commits nothing.
+func showPlan(r *request) error {
+	args, err := r.jobArguments(newJobKeys...)
+	if err != nil {
+		return err
+	}
+	plan, err := r.s.jobs.Plan(r.caller(), args)
+	if err != nil {
+		return err
+	}
+	r.unchanged = true
+	return r.document(plan)
+}
+
+// showJobPlan is GET /v1/x/bulk/{job}/plan?state=. Nothing is stored for it, so a dry run costs no more, whichever version runs it.
+func showJobPlan(r *request) error {
+	job, err := r.theJob()
+	if err != nil {
+		return err
+	}
+	states, err := wordsArg(r, "state", itemStates...)
+	if err != nil {
+		return err
+	}
+	var mixed any
+	if text, given := r.arg(jobs.MixedModelsOption); given {
+		mixed = text
+	}
+	plan, err := r.s.jobs.PlanOf(r.caller(), job, states, mixed)
+	if err != nil {
+		return err
+	}
+	return r.document(plan)
 }

@@ -24,40 +24,30 @@ func (s *Server) newSite() *ops.Site {
 
 // caller returns the sender of the request, for package ops.
 func (r *request) caller() ops.Caller {
-	_, meta := r.meta()
-	return ops.Caller{Site: r.s.site, Origin: requestOrigin{r}, From: r.sender(), Who: r.who, Token: r.token, Calls: r.calls, Meta: meta}
+	return ops.Caller{Site: r.s.site, Origin: requestOrigin{r}, From: r.sender(), Who: r.who, Facts: r.facts, Token: r.token, Calls: r.calls, Meta: r.meta()}
 }
 
 func (r *request) sender() ops.Sender {
 	return ops.Sender{User: r.user, UserID: r.userID, Via: r.via, RequestID: r.id, GlobalID: r.global}
 }
 
-// meta returns the context and the metadata of the request's messages.
-func (r *request) meta() (context.Context, node.Meta) {
-	var address string
-	if r.job == nil {
-		address = string(r.ctx.RemoteIP())
-	}
-	meta := r.s.site.MetaOf(r.sender(), r.who, address)
+// meta returns what goes with the request's messages.
+func (r *request) meta() node.Meta {
+	meta := r.s.site.MetaOf(r.sender(), r.who, string(r.ctx.RemoteIP()))
 	meta.Minor, meta.Rank, meta.If, meta.Batch, meta.Receipt = r.minor(), r.rank(), r.forwardedPrecondition(), r.inBatch(), r.receipt
-	return r.job.decorate(meta)
+	return meta
 }
 
 // do hands a message to the owner of a node.
 func (r *request) do(nodeUUID string, m node.Msg) (any, error) {
-	r.node = nodeUUID
-	r.validator.once = true
-	r.tell(node.HandlingOf(m).Told...)
-
-	ctx, _ := r.job.decorate(node.Meta{})
-	return r.caller().Send(ctx, nodeUUID, m)
+	r.node, r.validator.once = nodeUUID, true
+	return r.caller().Do(context.Background(), nodeUUID, m)
 }
 
 // ask is do for a reply of type T.
 func ask[T any](r *request, nodeUUID string, m node.Msg) (T, error) {
 	r.node, r.validator.once = nodeUUID, true
-	ctx, _ := r.meta()
-	return ops.Ask[T](ctx, r.caller(), nodeUUID, m)
+	return ops.Ask[T](context.Background(), r.caller(), nodeUUID, m)
 }
 
 // requestOrigin is a request as an ops.Origin.

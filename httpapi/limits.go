@@ -9,6 +9,7 @@ import (
 
 	"ferrite/httpapi/internal/limits"
 	"ferrite/node"
+	"ferrite/node/inventory/wire"
 )
 
 // Limits bound the resources that clients can consume. A zero field is the default of its setting.
@@ -95,4 +96,18 @@ func (r *request) chargeAnswer() {
 	if r.parts = nil; err != nil {
 		r.fail(err)
 	}
+}
+
+// checkBesideDrive refuses a large provision request whose bulk is not the content of a config drive.
+func (r *request) checkBesideDrive(args map[string]any) error {
+	if len(r.ctx.PostBody()) <= limits.MaxBesideDrive {
+		return nil
+	}
+	if !wire.IsDriveURL(args["configdrive"]) {
+		args = node.Without(args, "configdrive")
+	}
+	if len(wire.AppendValue(nil, args)) > limits.MaxBesideDrive {
+		return limits.ErrDriveSize
+	}
+	return nil
 }

@@ -4,6 +4,7 @@
 package httpapi
 
 import (
+	"context"
 	"net/http"
 	"net/url"
 
@@ -38,22 +39,16 @@ func (r *request) beginMaintenance(suspect bool) error {
 		return err
 	}
 	r.empty(http.StatusAccepted)
-	ctx, _ := r.meta()
-	return r.caller().BeginMaintenance(ctx, n, reason, suspect)
+	return r.caller().BeginMaintenance(context.Background(), n, reason, suspect)
 }
 
 func clearMaintenance(r *request) error {
-	if r.job != nil && reasonIn(r.ctx.PostBody()) != "" { // a client's body means nothing here, as in Ironic
-		return endReason(r)
-	}
-
 	n, err := r.theNode()
 	if err != nil {
 		return err
 	}
 	r.empty(http.StatusAccepted)
-	ctx, _ := r.meta()
-	return r.caller().EndMaintenance(ctx, n, ops.MaintenanceEnd(r.ctx.PostBody()))
+	return r.caller().EndMaintenance(context.Background(), n, ops.MaintenanceEnd(r.ctx.PostBody()))
 }
 
 // endReason is POST /v1/x/nodes/{node}/maintenance/end.
@@ -74,7 +69,7 @@ func endReason(r *request) error {
 	m := ops.MaintenanceEnd(r.ctx.PostBody())
 	m.Only = n.ReasonNamed(reason)
 	endsNothing := len(n.HoldsAfter(m)) == len(n.Holds())
-	if endsNothing && r.job == nil { // a job was checked as a whole
+	if endsNothing {
 		if err := loss.CheckReason(reason, []*node.Node{n}); err != nil {
 			return err
 		}
@@ -83,10 +78,6 @@ func endReason(r *request) error {
 }
 
 func (o requestOrigin) SelectedBy() (string, error) {
-	if o.r.job != nil {
-		return o.r.job.fieldTerms, nil
-	}
-
 	terms, err := url.PathUnescape(string(o.r.ctx.Request.Header.Peek(headerSelected)))
 	if err != nil {
 		return "", invalid("Invalid %s: %s", headerSelected, err)
@@ -94,47 +85,7 @@ func (o requestOrigin) SelectedBy() (string, error) {
 	return terms, nil
 }
 
-func maintenanceJobBody(target string, args map[string]any, _ any) (any, error) {
-	reason, ok := args["reason"].(string)
-	switch {
-	case target != "on" && target != "off":
-		return nil, invalid(`Invalid target: wanted "on" or "off", found %.80q`, target)
-	case !ok && args["reason"] != nil:
-		return nil, invalid("Invalid reason: wanted a string, found %s", wire.Shown(args["reason"]))
-	case target == "on":
-		return map[string]any{"reason": reason}, param.Only(args, "reason")
-	case ok && reason == "":
-		return nil, invalid("Invalid reason: it is empty. Leave it out to end the whole maintenance.")
-	default:
-		return endMaintenanceBody(args)
-	}
-}
-
-// endMaintenanceBody is empty, as in Ironic's request, unless the job ends only one reason or the hold of a restore, or also "may be in use".
-func endMaintenanceBody(args map[string]any) (any, error) {
-	if args[ops.RestoreHoldArg] == true {
-		return args, param.Only(args, ops.RestoreHoldArg)
-	}
-
-	even, isBool := args[ops.EvenIfInUseArg].(bool)
-	if !isBool && args[ops.EvenIfInUseArg] != nil {
-		return nil, invalid("Invalid %s: wanted true or false, found %s", ops.EvenIfInUseArg, wire.Shown(args[ops.EvenIfInUseArg]))
-	}
-
-	err := param.Only(args, "reason", ops.EvenIfInUseArg)
-	if !even && args["reason"] == nil {
-		return nil, err
-	}
-	return args, err
-}
-
-// reasonIn returns the reason in the body of a job for maintenance; "" = it has none.
-func reasonIn(body []byte) string {
-	args, _ := wire.DecodeObject(body) // maintenanceJobBody has made it
-	return node.Text(args["reason"])
-}
-
-// inBatch reports whether a job or a command sends the request to many nodes (G3).
+// inBatch reports whether a command sends the request to many nodes (G3).
 func (r *request) inBatch() bool {
-	return r.job != nil || string(r.ctx.Request.Header.Peek(headerBatch)) == "1"
+	return string(r.ctx.Request.Header.Peek(headerBatch)) == "1"
 }

@@ -4,6 +4,7 @@
 package httpapi
 
 import (
+	"context"
 	"errors"
 	"net/http"
 	"slices"
@@ -89,8 +90,7 @@ func (r *request) changed(m node.Msg) error {
 // submit hands a message to the owner of n and answers with a status and no body.
 func (r *request) submit(n *node.Node, m node.Msg, status int) error {
 	r.node = n.UUID
-	ctx, _ := r.meta()
-	if err := r.caller().Command(ctx, n, m); err != nil {
+	if err := r.caller().Command(context.Background(), n, m); err != nil {
 		return err
 	}
 	r.empty(status)

@@ -123,8 +123,7 @@ func patchNode(r *request) error {
 	if err != nil {
 		return err
 	}
-	ctx, _ := r.meta()
-	done, err := r.caller().PatchNode(ctx, string(r.ctx.Path()), r.theNode, ops.Patch{Ops: changes, Base: r.precondition, ResetInterfaces: reset})
+	done, err := r.caller().PatchNode(context.Background(), string(r.ctx.Path()), r.theNode, ops.Patch{Ops: changes, Base: r.precondition, ResetInterfaces: reset})
 	if err != nil {
 		return err
 	}

@@ -28,18 +28,12 @@ func (r *request) authorize() error {
 
 // require returns a 403 unless the rule allows the caller to act on t.
 func (r *request) require(rule *policy.Rule, t policy.Target) error {
-	if rule.Allows(r.who, t) {
-		return nil
-	}
-	return ops.DeniedOn(rule, r.who, t)
+	return ops.Caller{Who: r.who}.Require(rule, t)
 }
 
 // requireSome returns a 403 if the rule allows the caller to act on nothing.
 func (r *request) requireSome(rule *policy.Rule) error {
-	if rule.AllowsSome(r.who) {
-		return nil
-	}
-	return ops.Denied(rule, r.who)
+	return ops.Caller{Who: r.who}.RequireSome(rule)
 }
 
 // nodeTarget returns the target of a node by its UUID. A deleted node belongs to no project.

@@ -33,7 +33,7 @@ import (
 // request is one request being answered; owned by its connection's goroutine and pooled.
 type request struct {
 	s       *Server
-	ctx     *fasthttp.RequestCtx // nil in a job, unless that runs a handler
+	ctx     *fasthttp.RequestCtx
 	route   *route
 	params  []string // of the route's pattern, in order
 	version wire.Version
@@ -50,7 +50,6 @@ type request struct {
 	unread  bool         // the body is large, and is read once the caller is authorized
 	release func()       // gives back the room of a large body; nil = it has none
 	slot    limits.Slot
-	job     *jobCall // nil = a client sent it
 
 	key     *receipts.Request // nil = it has no idempotency key, or that is ignored
 	receipt *node.Receipt     // for the commit of its change; nil = none
@@ -60,7 +59,7 @@ type request struct {
 	via          auth.Identity        // the caller's API token, or its person at an issuer
 	session      *signouts.Stamp      // nil = the caller has none
 	confirmed    bool                 // authentication has confirmed the replica
-	token        string               // the caller's Keystone token, "" = none, as in a bulk job; it must not be stored or logged
+	token        string               // the caller's Keystone token, "" = none; it must not be stored or logged
 	expires      time.Time            // of the credentials
 	calls        keystone.AccessRules // that the token is limited to
 	validator    validator

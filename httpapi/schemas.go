@@ -7,6 +7,7 @@ import (
 	"slices"
 
 	"ferrite/deploy/instance"
+	"ferrite/httpapi/internal/jobs"
 	"ferrite/httpapi/internal/openapi"
 	"ferrite/httpapi/internal/ops"
 	"ferrite/node"
@@ -28,7 +29,7 @@ func provisionMembers() []any {
 	}
 }
 
-// jobOptionMembers describes jobOptions.
+// jobOptionMembers describes jobs.Options.
 func jobOptionMembers() []any {
 	return []any{
 		"uuid", "string", "concurrency", "int", "wave_size", "int", "interval", "number", "max_failures", "int or null",
@@ -36,7 +37,7 @@ func jobOptionMembers() []any {
 	}
 }
 
-// newJobSchema has one choice for each of jobVerbs.
+// newJobSchema has one choice for each of jobs.Verbs.
 func newJobSchema() openapi.Schema {
 	job := func(title, verb string, members ...any) openapi.Schema {
 		members = append(members, "selector!", "string", "verb!", openapi.Enum(verb))
@@ -44,13 +45,13 @@ func newJobSchema() openapi.Schema {
 	}
 
 	power := openapi.Object("timeout", "int", ops.BrokenUpdateArg, "bool")
-	provision := openapi.Object(append(provisionMembers(), deploymentArg, deploymentSchema())...)
+	provision := openapi.Object(append(provisionMembers(), jobs.DeploymentArg, deploymentSchema())...)
 	maintenance := openapi.Object("reason", "string", ops.EvenIfInUseArg, "bool", ops.RestoreHoldArg, "bool")
-	baseline := openapi.Object("digest", "string", "disable_ramdisk", "bool", mixedModelsOption, "bool")
+	baseline := openapi.Object("digest", "string", "disable_ramdisk", "bool", jobs.MixedModelsOption, "bool")
 	firmware := openapi.Object(
 		"component!", "string", "url!", "string", "checksum", "string", "source", openapi.Enum("http", "local", "upload"),
 		"wait", "int", "version", "string", "targets", "array of string", "parameters", "object",
-		node.ShutDownFirstKey, "bool", "disable_ramdisk", "bool", mixedModelsOption, "bool")
+		node.ShutDownFirstKey, "bool", "disable_ramdisk", "bool", jobs.MixedModelsOption, "bool")
 
 	return openapi.Titled("NewJob", openapi.AnyOf(
 		job("PowerJob", inventory.JobPower, "target!", openapi.Enum(ops.PowerTargets...), "args", power),

@@ -10,6 +10,7 @@ import (
 
 	"github.com/stretchr/testify/assert"
 
+	"ferrite/httpapi/internal/jobs"
 	"ferrite/httpapi/internal/openapi"
 	"ferrite/httpapi/internal/ops"
 	"ferrite/node/inventory"
@@ -24,10 +25,10 @@ func TestOpenAPIDescribesAllThatAJobTakes(t *testing.T) {
 	for _, job := range newJobSchema()["anyOf"].([]openapi.Schema) {
 		verb := members(job)["verb"].(openapi.Schema)["enum"].([]string)[0]
 		args[verb] = members(job)["args"]
-		assert.ElementsMatch(t, slices.Concat(jobVerbs[verb].keys, jobOptions, []string{"selector", "verb"}), names(job))
+		assert.ElementsMatch(t, slices.Concat(jobs.Verbs[verb].Keys, jobs.Options, []string{"selector", "verb"}), names(job))
 	}
 
-	assert.Len(t, args, len(jobVerbs))
+	assert.Len(t, args, len(jobs.Verbs))
 	assert.ElementsMatch(t, hardware.UpdateArgs, names(args[inventory.JobFirmware]))
 	assert.Subset(t, names(args[inventory.JobProvision]), ops.ProvisionArgs)
 }

@@ -17,6 +17,7 @@ import (
 	"github.com/valyala/fasthttp/fasthttpadaptor"
 
 	"ferrite/httpapi/internal/auth"
+	"ferrite/httpapi/internal/jobs"
 	"ferrite/httpapi/internal/limits"
 	"ferrite/httpapi/internal/listcache"
 	"ferrite/httpapi/internal/nodefields"
@@ -28,7 +29,6 @@ import (
 	"ferrite/httpapi/policy"
 	"ferrite/node"
 	"ferrite/node/inventory"
-	"ferrite/node/inventory/hardware"
 )
 
 // Server is the API of one conductor.
@@ -47,6 +47,7 @@ type Server struct {
 	gate     *limits.Gate
 	quota    *quota.Quota
 	site     *ops.Site
+	jobs     *jobs.Service
 	began    time.Time
 	replica  *replica.Checker
 	life     context.Context // ends with Shutdown
@@ -57,7 +58,6 @@ type Server struct {
 	tags    listcache.Tags
 	indexes *listcache.Indexes
 	watches *watch.Hub
-	updates hardware.PlanMemory
 
 	networkTraits inventory.NetworkTraits
 
@@ -95,6 +95,7 @@ func New(cfg Config) (*Server, error) {
 	if s.auth, err = s.strategy(); err != nil {
 		return nil, err
 	}
+	s.jobs = s.newJobs()
 	if cfg.NetworkTraits != "" {
 		if s.networkTraits, err = ReadNetworkTraits(cfg.NetworkTraits); err != nil {
 			return nil, fmt.Errorf("trait_based_networking_config_file: %w", err)

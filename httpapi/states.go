@@ -5,6 +5,7 @@ package httpapi
 
 import (
 	"cmp"
+	"context"
 	"net/http"
 
 	"ferrite/httpapi/internal/openapi"
@@ -79,8 +80,7 @@ func setPower(r *request) error {
 	}
 
 	r.addStatesReceipt()
-	ctx, _ := r.meta()
-	if err := r.caller().SetPower(ctx, n, node.PowerState(target), args); err != nil {
+	if err := r.caller().SetPower(context.Background(), n, node.PowerState(target), args); err != nil {
 		return err
 	}
 	r.accepted("/v1/nodes/" + r.param(0) + "/states")
@@ -95,10 +95,9 @@ func setProvision(r *request) error {
 
 	r.ctx.Request.ResetBody() // it may be a second copy of a large drive
 	r.addStatesReceipt()
-	ctx, _ := r.meta()
 	caller := r.caller()
-	caller.AsksOnce = r.job == nil
-	if err := caller.SetProvision(ctx, n, ops.ProvisionRequest{Target: target, Args: args, Returns: r.job != nil && r.job.returnsFree}); err != nil {
+	caller.AsksOnce = true
+	if err := caller.SetProvision(context.Background(), n, ops.ProvisionRequest{Target: target, Args: args}); err != nil {
 		return err
 	}
 	r.accepted("/v1/nodes/" + r.param(0) + "/states")

@@ -101,21 +101,15 @@ func liftTeardownLimit(r *request) error {
 	return r.document(limit.Status())
 }
 
-// teardowns are the machines in use that a request would tear down.
-type teardowns struct {
-	all    int
-	erased int // those that the default limit would count
-}
-
-// teardownWarnings says in a plan that its teardowns would meet the limit. What is left of the limit reveals the work of
-// others, so a project learns only that it has tripped (A2).
-func teardownWarnings(limit TeardownLimit, planned teardowns, who policy.Principal) []string {
-	if limit == nil || planned.all == 0 {
+// teardownWarnings says in a plan that its teardowns would meet the limit, whose default counts only the erased machines. What is left of it
+// reveals the work of others, so a project learns only that it has tripped (A2).
+func (c *Config) teardownWarnings(all, erased int, who policy.Principal) []string {
+	if c.Teardowns == nil || all == 0 {
 		return nil
 	}
-	s, count, unless := limit.Status(), planned.all, ""
+	s, count, unless := c.Teardowns.Status(), all, ""
 	if s.Auto {
-		count, unless = planned.erased, " A job does not count if you confirm its machines in use, or state their number with --expect-in-use."
+		count, unless = erased, " A job does not count if you confirm its machines in use, or state their number with --expect-in-use."
 	}
 	switch {
 	case count == 0:

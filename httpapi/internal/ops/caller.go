@@ -75,6 +75,7 @@ type Caller struct {
 
 	From  Sender
 	Who   policy.Principal
+	Facts *policy.Token        // that Who was bound with; nil = no policy file applies
 	Token string               // of Keystone; "" = none, as in a job
 	Calls keystone.AccessRules // that the token is limited to
 	Meta  node.Meta            // goes with each message; it has a job's ticket, a precondition and the dry run
@@ -116,9 +117,14 @@ func (c Caller) Command(ctx context.Context, n *node.Node, m node.Msg) error {
 	}
 	defer release()
 
-	c.Tell(node.HandlingOf(m).Told...)
-	_, err = c.Send(ctx, n.UUID, m)
+	_, err = c.Do(ctx, n.UUID, m)
 	return err
+}
+
+// Do is Send for a message that the audit line names.
+func (c Caller) Do(ctx context.Context, nodeUUID string, m node.Msg) (any, error) {
+	c.Tell(node.HandlingOf(m).Told...)
+	return c.Send(ctx, nodeUUID, m)
 }
 
 // Send hands a message to the owner of a node, and returns the reply. The owner commits the notifications with the change.
@@ -129,10 +135,9 @@ func (c Caller) Send(ctx context.Context, nodeUUID string, m node.Msg) (any, err
 	return c.Commands.Do(ctx, nodeUUID, c.Meta, m)
 }
 
-// Ask sends m to a node's owner, adds it to the audit line, and returns the reply as a T.
+// Ask is Do for a reply of type T.
 func Ask[T any](ctx context.Context, c Caller, nodeUUID string, m node.Msg) (T, error) {
-	c.Tell(node.HandlingOf(m).Told...)
-	reply, err := c.Send(ctx, nodeUUID, m)
+	reply, err := c.Do(ctx, nodeUUID, m)
 	t, ok := reply.(T)
 	if err == nil && !ok {
 		err = refuse(node.Internal, "%T was answered with %T, wanted %T", m, reply, t)

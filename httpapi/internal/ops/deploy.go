@@ -153,7 +153,7 @@ func (c Caller) nodeToProvision(uuid string) (*node.Node, error) {
 	}
 	return n, cmp.Or(
 		c.Require(policy.Must("node:set_provision_state"), TargetOf(n)),
-		c.RequireCall(http.MethodPut, n, "/states/provision"),
+		c.RequireCall(http.MethodPut, n.UUID, n.Name, "/states/provision"),
 		c.Members.Served(n),
 		c.Meta.If.Check("deploy", n.Outer),
 	)

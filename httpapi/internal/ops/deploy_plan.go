@@ -68,7 +68,7 @@ func (c Caller) instanceChanges(n *node.Node, patch []instance.Op) (*node.Update
 	if err != nil {
 		return nil, err
 	}
-	if err := cmp.Or(c.RequireCall(http.MethodPatch, n, ""), c.AuthorizePatch(n, parsed)); err != nil {
+	if err := cmp.Or(c.RequireCall(http.MethodPatch, n.UUID, n.Name, ""), c.AuthorizePatch(n, parsed)); err != nil {
 		return nil, err
 	}
 
@@ -159,4 +159,12 @@ func (c Caller) holderOf(ip netip.Addr, n *node.Node, except string) (name strin
 		return name == ""
 	})
 	return name
+}
+
+// ForecastDisks reads the record of a node's disks, or else its inventory.
+func ForecastDisks(store persistence.DiskReader, n *node.Node) *flowplan.DiskForecast {
+	if n.KnownDisks() != "" {
+		return flowplan.ForecastDisks(n, nil)
+	}
+	return flowplan.ForecastDisks(n, persistence.DisksOf(store, n.UUID))
 }

@@ -1,9 +1,10 @@
 // Copyright 2026 The Ferrite Authors
 // SPDX-License-Identifier: Apache-2.0
 
-// Package ops holds Ferrite's own operations on nodes, and the checks that they share with Ironic's requests.
+// Package ops holds the operations on nodes that requests and jobs share, with their checks.
 //
-// An operation is a typed function with its policy, audit and dry run. Handlers and jobs call it, and it knows nothing of HTTP.
+// An operation is a typed function with its quota, audit and dry run, and it reads no HTTP request. A handler or a job applies the rule of the
+// route, and the operation those that depend on its arguments.
 //
 // # Commits
 //

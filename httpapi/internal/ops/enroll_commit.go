@@ -209,12 +209,7 @@ func (e enroller) create(ctx context.Context, w intake.Create) error {
 	}
 	defer release()
 
-	return e.tellAndSend(ctx, node.CreateNode{Node: n})
-}
-
-func (e enroller) tellAndSend(ctx context.Context, m node.Msg) error {
-	e.Tell(node.HandlingOf(m).Told...)
-	_, err := e.Send(ctx, e.q.UUID, m)
+	_, err = e.Do(ctx, e.q.UUID, node.CreateNode{Node: n})
 	return err
 }
 
@@ -224,7 +219,7 @@ func (e enroller) recordVIFs(ctx context.Context, n *node.Node, vifs map[string]
 		return err
 	}
 	for _, m := range updates {
-		if err := e.tellAndSend(ctx, m); err != nil {
+		if _, err := e.Do(ctx, e.q.UUID, m); err != nil {
 			return err
 		}
 	}

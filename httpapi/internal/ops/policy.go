@@ -22,10 +22,18 @@ func (c Caller) Require(rule *policy.Rule, t policy.Target) error {
 	return DeniedOn(rule, c.Who, t)
 }
 
+// RequireSome returns a 403 if the rule allows the caller to act on nothing.
+func (c Caller) RequireSome(rule *policy.Rule) error {
+	if rule.AllowsSome(c.Who) {
+		return nil
+	}
+	return Denied(rule, c.Who)
+}
+
 // RequireCall refuses a request to a path below a node that the access rules of the caller's token allow by neither UUID nor name.
-func (c Caller) RequireCall(method string, n *node.Node, below string) error {
-	path := "/v1/nodes/" + n.UUID + below
-	if c.Calls.Allow(method, path) || n.Name != "" && c.Calls.Allow(method, "/v1/nodes/"+n.Name+below) {
+func (c Caller) RequireCall(method, uuid, name, below string) error {
+	path := "/v1/nodes/" + uuid + below
+	if c.Calls.Allow(method, path) || name != "" && c.Calls.Allow(method, "/v1/nodes/"+name+below) {
 		return nil
 	}
 	return refuse(node.Forbidden, "%s", auth.NoRuleFor(method, path))

@@ -1,7 +1,7 @@
 // Copyright 2026 The Ferrite Authors
 // SPDX-License-Identifier: Apache-2.0
 
-package httpapi
+package jobs
 
 import (
 	"cmp"
@@ -37,16 +37,16 @@ func setPace(spec *inventory.JobSpec, in map[string]any) {
 }
 
 // arrange puts the targets of a job with the default pace into their order, unless they are few.
-func (r *request) arrange(spec *inventory.JobSpec, targets []inventory.JobTarget) []inventory.JobTarget {
+func arrange(c ops.Caller, spec *inventory.JobSpec, targets []inventory.JobTarget) []inventory.JobTarget {
 	needsBMC := spec.Verb == inventory.JobPower || spec.Verb == inventory.JobProvision
 	if !spec.DefaultPace || !needsBMC || len(targets) <= pace.Usual {
 		return targets
 	}
 
-	p, drivers := pace.For(spec.Verb, spec.Target), r.s.cfg.Hardware.Drivers()
+	p, drivers := pace.For(spec.Verb, spec.Target), c.Hardware.Drivers()
 	var nodes []*node.Node
 	for i, t := range targets {
-		n, found := r.s.cfg.Store.Node(t.UUID)
+		n, found := c.Store.Node(t.UUID)
 		if !found {
 			continue
 		}
@@ -58,7 +58,7 @@ func (r *request) arrange(spec *inventory.JobSpec, targets []inventory.JobTarget
 		}
 	}
 
-	silent := r.silentAmong(nodes)
+	silent := silentAmong(c, nodes)
 	targets, spec.Concurrency = pace.Arrange(p, targets, func(t inventory.JobTarget) pace.Machine {
 		return pace.Machine{Subnet: t.Subnet, Silent: silent[t.UUID]}
 	})
@@ -67,20 +67,20 @@ func (r *request) arrange(spec *inventory.JobSpec, targets []inventory.JobTarget
 
 // silentAmong returns the UUIDs of the nodes whose BMCs are known not to answer. It asks their owners, because no record shows a
 // failure during the outage of a subnet.
-func (r *request) silentAmong(nodes []*node.Node) map[string]bool {
+func silentAmong(c ops.Caller, nodes []*node.Node) map[string]bool {
 	silent := map[string]bool{}
 	byOwner := map[string][]string{}
 	for _, n := range nodes {
 		if n.Fault == node.FaultPower {
 			silent[n.UUID] = true
-		} else if owner := r.s.cfg.Members.OwnerOf(n); owner != "" {
+		} else if owner := c.Members.OwnerOf(n); owner != "" {
 			byOwner[owner] = append(byOwner[owner], n.UUID)
 		}
 	}
 
 	var mu sync.Mutex // guards silent
-	meta := node.Meta{RequestID: r.global, Minor: r.minor(), Rank: r.rank()}
-	ops.AskOwners(r.s.cfg.Commands, meta, byOwner, node.GetConfirmed{Silent: true}, func(_ []string, reply node.Confirmed) {
+	meta := node.Meta{RequestID: c.From.GlobalID, Minor: c.Meta.Minor, Rank: c.Meta.Rank}
+	ops.AskOwners(c.Commands, meta, byOwner, node.GetConfirmed{Silent: true}, func(_ []string, reply node.Confirmed) {
 		mu.Lock()
 		defer mu.Unlock()
 		for _, uuid := range reply.Silent {

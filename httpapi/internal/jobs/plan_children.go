@@ -1,7 +1,7 @@
 // Copyright 2026 The Ferrite Authors
 // SPDX-License-Identifier: Apache-2.0
 
-package httpapi
+package jobs
 
 import (
 	"slices"
@@ -12,16 +12,16 @@ import (
 
 // children returns the running machines that a request stops besides that of n: the descendants that get their power from it, and those
 // on which its steps run. l is its loss. hidden says that there are some which the caller may not see (A2).
-func (f forecast) children(n *node.Node, l loss.Loss) (visible []*node.Node, hidden bool) {
-	all := l.StoppedChildren(n, f.childrenOf)
+func (w work) children(n *node.Node, l loss.Loss) (visible []*node.Node, hidden bool) {
+	all := l.StoppedChildren(n, w.childrenOf)
 	found := len(all)
-	visible = slices.DeleteFunc(all, func(child *node.Node) bool { return !f.r.sees(child) })
+	visible = slices.DeleteFunc(all, func(child *node.Node) bool { return !w.c.Sees(child) })
 	return visible, len(visible) < found
 }
 
-func (f forecast) childrenOf(parent *node.Node) (children []*node.Node) {
-	for _, id := range f.r.s.cfg.Children(parent.UUID) {
-		if child, ok := f.r.s.cfg.Store.Node(id); ok && child.ParentNode == parent.UUID {
+func (w work) childrenOf(parent *node.Node) (children []*node.Node) {
+	for _, id := range w.s.Children(parent.UUID) {
+		if child, ok := w.c.Store.Node(id); ok && child.ParentNode == parent.UUID {
 			children = append(children, child)
 		}
 	}
@@ -29,9 +29,9 @@ func (f forecast) childrenOf(parent *node.Node) (children []*node.Node) {
 }
 
 // childrenInUse returns the UUIDs of the machines in use among those that the caller may see.
-func (f forecast) childrenInUse(n *node.Node) (uuids []string) {
-	for _, child := range f.stoppedInUse(n.UUID) {
-		if f.r.sees(child) {
+func (w work) childrenInUse(n *node.Node) (uuids []string) {
+	for _, child := range w.stoppedInUse(n.UUID) {
+		if w.c.Sees(child) {
 			uuids = append(uuids, child.UUID)
 		}
 	}
@@ -40,14 +40,14 @@ func (f forecast) childrenInUse(n *node.Node) (uuids []string) {
 
 // stoppedInUse returns the other machines in use that the request to a node stops, also those that the caller may not see. Few nodes have children, so only
 // their requests are planned.
-func (f forecast) stoppedInUse(uuid string) []*node.Node {
-	n := f.find(uuid)
-	if n == nil || len(f.r.s.cfg.Children(uuid)) == 0 || f.read() != nil {
+func (w work) stoppedInUse(uuid string) []*node.Node {
+	n := w.find(uuid)
+	if n == nil || len(w.s.Children(uuid)) == 0 || w.read() != nil {
 		return nil
 	}
-	l, err := f.of(n)
+	l, err := w.of(n)
 	if err != nil { // the request is refused
 		return nil
 	}
-	return slices.DeleteFunc(l.StoppedChildren(n, f.childrenOf), func(child *node.Node) bool { return !child.InUse() })
+	return slices.DeleteFunc(l.StoppedChildren(n, w.childrenOf), func(child *node.Node) bool { return !child.InUse() })
 }

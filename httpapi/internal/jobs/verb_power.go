@@ -1,0 +1,102 @@
+// Copyright 2026 The Ferrite Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package jobs
+
+import (
+	"cmp"
+	"context"
+	"slices"
+	"sync"
+	"time"
+
+	"ferrite/httpapi/internal/loss"
+	"ferrite/httpapi/internal/ops"
+	"ferrite/httpapi/internal/param"
+	"ferrite/internal/text/prose"
+	"ferrite/node"
+	"ferrite/node/inventory"
+	"ferrite/node/inventory/wire"
+	"ferrite/persistence/clusterversion"
+)
+
+func powerBody(target string, args map[string]any, _ any) (any, error) {
+	if !slices.Contains(ops.PowerTargets, node.PowerState(target)) {
+		return nil, invalid("Invalid target: wanted one of %s, found %.80q", prose.OneOf(ops.PowerTargets), target)
+	}
+	return node.With(args, "target", target), cmp.Or(
+		param.Only(args, ops.PowerArgs...),
+		param.Int(args, "timeout", 1, param.MaxSeconds, new(int)),
+		param.Bool(args, ops.BrokenUpdateArg, new(bool)),
+	)
+}
+
+// requireBrokenUpdates refuses a power job that accepts a broken update while a conductor may run it that would fail it.
+func (w work) requireBrokenUpdates() error {
+	if w.spec.Verb != inventory.JobPower || w.s.Versions == nil {
+		return nil
+	}
+	if args, _ := wire.DecodeObject([]byte(w.body)); args[ops.BrokenUpdateArg] == nil { // powerBody has made it
+		return nil
+	}
+
+	ctx, cancel := w.c.Waiting(w.ctx)
+	defer cancel()
+	return w.s.Versions.Require(ctx, clusterversion.BrokenUpdates)
+}
+
+func sendPower(r nodeRequest, n *node.Node) error {
+	target, args, err := r.targeted(ops.PowerArgs)
+	if err != nil {
+		return err
+	}
+	return r.c.SetPower(r.ctx, n, node.PowerState(target), args)
+}
+
+func (w work) ofPower(n *node.Node) (loss.Loss, error) { return w.ofCommand(n, w.power), nil }
+
+// Bounds of the questions that a dry run puts to BMCs.
+const (
+	maxWriteLooks = 64
+	writeLookWait = 5 * time.Second
+)
+
+// findWrites asks the BMCs of a small power request for firmware writes, and returns one sign for each target (P12). Only a dry run
+// does, because a real power-off may be urgent.
+func (w work) findWrites(targets []inventory.JobTarget) []node.WriteSign {
+	signs := make([]node.WriteSign, len(targets))
+	if !w.spec.DryRun || w.spec.Verb != inventory.JobPower || len(targets) > maxWriteLooks {
+		return signs
+	}
+
+	ctx, cancel := context.WithTimeout(context.Background(), writeLookWait)
+	defer cancel()
+	w.c.Leave()
+
+	var wg sync.WaitGroup
+	for i, t := range targets {
+		if !w.cutsPower(t.UUID) {
+			continue
+		}
+		wg.Go(func() {
+			reply, err := w.c.Commands.Do(ctx, t.UUID, node.Meta{Rank: node.RankBulk}, node.GetFirmwareWrite{})
+			write, _ := reply.(node.FirmwareWrite)
+			if err != nil && ctx.Err() != nil {
+				write.Sign = node.WriteUnreadable
+			}
+			signs[i] = write.Sign
+		})
+	}
+	wg.Wait()
+	return signs
+}
+
+// cutsPower reports whether a node would accept the caller's request, and lose its power by it.
+func (w work) cutsPower(uuid string) bool {
+	n := w.find(uuid)
+	if n == nil {
+		return false
+	}
+	l, err := w.of(n)
+	return err == nil && l.CutsPower()
+}
