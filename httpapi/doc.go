@@ -21,6 +21,6 @@
 //
 // # Failure
 //
-// Errors from lower layers are *node.Error; one table (errors.go) turns their Kind into a status. A read that cannot be confirmed within 2
+// Errors from lower layers are *node.Error; one table in package ops turns their Kind into a status. A read that cannot be confirmed within 2
 // s is 503 with Retry-After (R4). A panic is 500 and a log line; the process survives.
 package httpapi

@@ -15,8 +15,7 @@ import (
 // authorize applies the route's rule before the handler runs (A1). With a node in the path it checks that node. Otherwise it
 // checks that the caller could act on some resource, and the lookup of the resource checks the rest.
 func (r *request) authorize() error {
-	nodeMatters := !r.who.System || r.who.UnderFiles()
-	if nodeMatters && strings.Contains(r.route.path, "/nodes/{node}") {
+	if ops.NodeMatters(r.who) && strings.Contains(r.route.path, "/nodes/{node}") {
 		n, err := r.findNode(r.param(0))
 		if err != nil {
 			return err

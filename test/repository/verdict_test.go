@@ -18,12 +18,12 @@ import (
 var lookAtRoles = map[string]int{
 	// A project has limits that no rule lifts (A5, A6).
 	"limits.go": 1, "policy_resources.go": 1, "teardowns.go": 1, "internal/ops/enroll_machine.go": 1,
-	"internal/ops/guards_urls.go": 3, "internal/ops/policy.go": 2, "internal/ops/quota.go": 1,
+	"internal/ops/guards_urls.go": 3, "internal/ops/policy.go": 3, "internal/ops/quota.go": 1,
 	"idempotency.go": 1,
 	// Other services have policies of their own.
 	"vifs.go": 3, "volumes.go": 2, "internal/ops/caller.go": 2,
 	// These choose between refusals, or describe the caller.
-	"policy.go": 1, "routes.go": 1, "bulk_send.go": 1, "me.go": 4, "vnc.go": 2, "company.go": 1,
+	"routes.go": 1, "internal/jobs/send.go": 1, "me.go": 4, "vnc.go": 2, "company.go": 1,
 	// Public routes have no rule.
 	"auth.go": 1,
 }

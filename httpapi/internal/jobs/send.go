@@ -103,7 +103,7 @@ func (r nodeRequest) answer(err error) (status int, refusal *node.Error) {
 
 // authorizeNode applies the verb's rule before anything else is checked (A1).
 func (r nodeRequest) authorizeNode() error {
-	if r.c.Who.System && !r.c.Who.UnderFiles() { // the node does not matter
+	if !ops.NodeMatters(r.c.Who) {
 		return r.c.RequireSome(r.verb.rule)
 	}
 	_, err := r.allowedNode()

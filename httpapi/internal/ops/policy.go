@@ -22,6 +22,9 @@ func (c Caller) Require(rule *policy.Rule, t policy.Target) error {
 	return DeniedOn(rule, c.Who, t)
 }
 
+// NodeMatters reports whether a rule may treat the caller differently from node to node.
+func NodeMatters(who policy.Principal) bool { return !who.System || who.UnderFiles() }
+
 // RequireSome returns a 403 if the rule allows the caller to act on nothing.
 func (c Caller) RequireSome(rule *policy.Rule) error {
 	if rule.AllowsSome(c.Who) {
