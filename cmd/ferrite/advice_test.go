@@ -41,7 +41,7 @@ var (
 		"cmd/ferrite/internal/machines/baseline/":   {"baseline"},
 		"cmd/ferrite/internal/machines/job/":        {"job"},
 		"cmd/ferrite/internal/machines/node/":       {"node"},
-		"httpapi/release.go":                        {"node release"},
+		"httpapi/node_release.go":                   {"node release"},
 		"node/enroll/":                              {"node enroll"},
 		"node/enroll/address":                       {"node enroll", "node set"},
 		"node/enroll/members.go":                    {"node enroll", "node set"},

@@ -17,13 +17,13 @@ import (
 // lookAtRoles counts where the API looks at a caller's role or scope, or makes a caller. None of these places decides what a rule covers.
 var lookAtRoles = map[string]int{
 	// A project has limits that no rule lifts (A5, A6).
-	"limits.go": 1, "policy_resources.go": 1, "teardowns.go": 1, "internal/ops/enroll_machine.go": 1,
+	"request_limits.go": 1, "policy_resources.go": 1, "cluster_teardowns.go": 1, "internal/ops/enroll_machine.go": 1,
 	"internal/ops/guards_urls.go": 3, "internal/ops/policy.go": 3, "internal/ops/quota.go": 1,
-	"idempotency.go": 1,
+	"request_idempotency.go": 1,
 	// Other services have policies of their own.
-	"vifs.go": 3, "volumes.go": 2, "internal/ops/caller.go": 2,
+	"port_vifs.go": 3, "resource_volumes.go": 2, "internal/ops/caller.go": 2,
 	// These choose between refusals, or describe the caller.
-	"routes.go": 1, "internal/jobs/send.go": 1, "me.go": 4, "vnc.go": 2, "company.go": 1,
+	"server_routes.go": 1, "internal/jobs/send.go": 1, "auth_me.go": 4, "console_vnc.go": 2, "auth_company.go": 1,
 	// Public routes have no rule.
 	"auth.go": 1,
 }
