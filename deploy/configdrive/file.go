@@ -99,7 +99,7 @@ var errWholeDrive = errors.New("wanted user data, found a whole config drive or 
 
 // CheckUserData refuses a text that none of cloud-init, Ignition and Talos would read.
 func CheckUserData(text string) (warnings []string, err error) {
-	text = strings.TrimPrefix(text, byteOrderMark) // as Pack does
+	text = strings.TrimPrefix(text, textfile.Mark) // as Pack does
 	drive, warnings, err := fromText([]byte(text))
 	if parts, _ := drive.(map[string]any); err == nil && parts["user_data"] != text {
 		return nil, unreadError{error: fmt.Errorf("%w, or other JSON", errWholeDrive)}
@@ -119,10 +119,7 @@ func unwrap(data []byte) (_ []byte, err error) {
 		if fileSystemOf(data) != nil {
 			return data, nil
 		}
-		text, err := decode(data)
-		if err != nil {
-			return nil, err
-		}
+		text := textfile.Decode(data)
 		if fileSystemOf(text) != nil {
 			return nil, errors.New(`the image was saved as text, as ">" does in PowerShell, which damages it: copy the original file`)
 		}
@@ -138,23 +135,13 @@ func unwrap(data []byte) (_ []byte, err error) {
 	return nil, fmt.Errorf("it is packed more than %d times", maxLayers)
 }
 
-// decode converts the encodings of Windows, and leaves other text byte for byte as it is: a script may depend on that.
-func decode(data []byte) ([]byte, error) {
-	if !isBinary(data) && bytes.IndexByte(data, '\n') >= 0 {
-		return bytes.TrimPrefix(data, []byte(byteOrderMark)), nil
-	}
-	return textfile.Decode(data)
-}
-
-const byteOrderMark = "\uFEFF"
-
 // fromBase64 decodes a text if that yields something known. A plain word is valid base64, too.
 func fromBase64(text []byte) ([]byte, bool) {
 	data, err := base64.StdEncoding.AppendDecode(nil, bytes.TrimSpace(text))
 	if err != nil && !bytes.HasPrefix(data, []byte(gzipMagic)) { // gzip reports one that is cut short
 		return nil, false
 	}
-	inner, _ := decode(data) // nil is no user data
+	inner := textfile.Decode(data)
 	return data, bytes.HasPrefix(data, []byte(gzipMagic)) || fileSystemOf(data) != nil || isUserData(inner) || json.Valid(inner)
 }
 
@@ -225,7 +212,7 @@ func fromJSON(text []byte) (drive any, warnings []string, err error) {
 	}
 	// This form passes user data for any reader, so cloud-init's rules only give warnings.
 	user, _ := object["user_data"].(string)
-	if data := []byte(strings.TrimPrefix(user, byteOrderMark)); cloudConfig.Match(data) {
+	if data := []byte(strings.TrimPrefix(user, textfile.Mark)); cloudConfig.Match(data) {
 		if err := checkCloudConfig(data); err != nil {
 			warnings = append(warnings, "user_data: "+err.Error())
 		}
@@ -237,7 +224,8 @@ func fromJSON(text []byte) (drive any, warnings []string, err error) {
 
 // bareUserData returns the user data that a client has packed in place of an image, or nil. head is the start of the unpacked text.
 func bareUserData(text string, head []byte) []byte {
-	if start, _ := decode(head); fileSystemOf(head) != nil || !isUserData(start) && !bytes.HasPrefix(head, []byte(gzipMagic)) {
+	mayBeUserData := isUserData(textfile.Decode(head)) || bytes.HasPrefix(head, []byte(gzipMagic))
+	if !mayBeUserData || fileSystemOf(head) != nil {
 		return nil
 	}
 	if data, err := unwrap([]byte(text)); err == nil && fileSystemOf(data) == nil && isUserData(data) {

@@ -13,6 +13,8 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 	"golang.org/x/text/encoding/unicode"
+
+	"ferrite/internal/text/textfile"
 )
 
 const (
@@ -54,15 +56,14 @@ func fatImage(label string) string {
 func TestUserDataBecomesADriveHoweverItWasSaved(t *testing.T) {
 	for name, file := range map[string]string{
 		"plain":              someUserData,
-		"byte-order mark":    byteOrderMark + someUserData,
+		"byte-order mark":    textfile.Mark + someUserData,
 		"UTF-16":             powerShell(someUserData),
 		"UTF-16, big-endian": utf16(someUserData, unicode.BigEndian, unicode.UseBOM),
-		"UTF-16, no mark":    utf16(someUserData, unicode.LittleEndian, unicode.IgnoreBOM),
 		"gzip":               gzipped(someUserData),
 		"gzip of UTF-16":     gzipped(powerShell(someUserData)),
 		"base64":             inBase64(someUserData) + "\n",
 		"gzip and base64":    powerShell(inBase64(gzipped(someUserData)) + "\r\n"),
-		"JSON with a mark":   byteOrderMark + `{"user_data": "#cloud-config\r\nhostname: wéb\r\npassword: hunter2\r\n"}`,
+		"JSON with a mark":   textfile.Mark + `{"user_data": "#cloud-config\r\nhostname: wéb\r\npassword: hunter2\r\n"}`,
 	} {
 		drive, warnings, err := FromFile([]byte(file))
 		require.NoError(t, err, name)
@@ -73,7 +74,7 @@ func TestUserDataBecomesADriveHoweverItWasSaved(t *testing.T) {
 
 func TestEveryKindOfUserDataIsPassedOnUnchanged(t *testing.T) {
 	for _, text := range []string{
-		someMIME, "From nobody Fri Jan  2 10:00:00 2026\n" + someMIME, "#!/bin/sh\ncat <<E\n" + byteOrderMark + "\nE\n", "\n#Cloud-Config\n---\na: 1\na: !!str 2\n",
+		someMIME, "From nobody Fri Jan  2 10:00:00 2026\n" + someMIME, "#!/bin/sh\ncat <<E\n" + textfile.Mark + "\nE\n", "\n#Cloud-Config\n---\na: 1\na: !!str 2\n",
 		"#cloud-config\n", "#include\nhttp://192.0.2.1/a\n", "## template: jinja\n#cloud-config\n{% if x %}\n", "#cloud-config-archive\n- a\n",
 		"#cloud-config\n" + `{"a": "b\/c\\/ \ud83d\ude00"}`,
 		"#ps1_sysnative\nhostname\n", `{"ignition": {"version": "3.4.0"}}`, "#!/bin/sh\n#" + strings.Repeat("-", 43) + "FAT\n",
@@ -121,6 +122,8 @@ func TestWhatNoInstanceWouldReadIsRefusedWithItsCause(t *testing.T) {
 		"PK\x03\x04\x14\x00\x00\x00":                            "a ZIP archive",
 		strings.Repeat("\x00", 510) + "\x55\xaa":                "partition table",
 		strings.Repeat("\x00", 4096):                            "nor a file system",
+		powerShell(someUserData)[2:]:                            "UTF-16 without a byte-order mark",
+		"#cloud-config\rpassword: hunter2\r":                    "end with CR alone",
 		powerShell(iso):                                         "saved as text",
 		iso[:len(iso)-sector]:                                   "ISO 9660 image is cut short",
 		gzipped(someUserData)[:20]:                              "cut short or damaged",
@@ -158,7 +161,7 @@ func TestLongNumbersOfAJSONDriveKeepTheirDigits(t *testing.T) {
 func TestUserDataThatAClientPackedAsAnImageBecomesADrive(t *testing.T) {
 	for i, given := range []any{
 		inBase64(gzipped(someUserData)), inBase64(gzipped(powerShell(someUserData))), inBase64(gzipped(gzipped(someUserData))),
-		map[string]any{"user_data": byteOrderMark + someUserData},
+		map[string]any{"user_data": textfile.Mark + someUserData},
 	} {
 		text, err := Pack(given, someNode)
 		require.NoError(t, err)
@@ -180,7 +183,7 @@ func TestWhatAnotherReaderMayUseIsPassedOnWithAWarning(t *testing.T) {
 		"# by Ansible\n#cloud-config\ninstall:\n  auto: 1\n": "remove what is above line 2",
 		"#cloud-config\nstages: {}\n---\nk3s: {}\n":          "second YAML document",
 		"#ps1\n# M\xfcller\n":                                "not UTF-8",
-		"#!/bin/sh\nexit\n\x00\xff\n" + byteOrderMark:        "neither text",
+		"#!/bin/sh\nexit\n\x00\xff\n" + textfile.Mark:        "neither text",
 	} {
 		drive, warnings, err := FromFile([]byte(text))
 		require.NoError(t, err, text)

@@ -54,6 +54,10 @@ var otherFormats = []signature{
 	{"compressed with zstd", 0, "\x28\xb5\x2f\xfd"},
 	{"a qcow2 image", 0, "QFI\xfb"},
 	{"a disk image with a partition table", 510, "\x55\xaa"},
+	{"UTF-16 without a byte-order mark", 0, "#\x00"},
+	{"UTF-16 without a byte-order mark", 0, "\x00#"},
+	{"UTF-16 without a byte-order mark", 0, "{\x00"},
+	{"UTF-16 without a byte-order mark", 0, "\x00{"},
 }
 
 // fileSystemOf returns the file system of an image, or nil.

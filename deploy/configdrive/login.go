@@ -8,11 +8,13 @@ import (
 	"strings"
 
 	"go.yaml.in/yaml/v3"
+
+	"ferrite/internal/text/textfile"
 )
 
 // KeysIgnored says why an instance with this user data gives no login to the SSH keys of its meta data; "" = no reason is known.
 func KeysIgnored(userData string) string {
-	text := []byte(strings.TrimPrefix(userData, byteOrderMark))
+	text := []byte(strings.TrimPrefix(userData, textfile.Mark))
 	if !cloudConfig.Match(text) {
 		if !isUserData(text) && talos.Match(text) {
 			return "Talos has no SSH server"

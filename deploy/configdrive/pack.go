@@ -15,6 +15,8 @@ import (
 	"net/url"
 	"slices"
 	"strings"
+
+	"ferrite/internal/text/textfile"
 )
 
 // Largest is how many bytes of a config drive an agent writes, unpacked.
@@ -137,7 +139,7 @@ func layout(drive map[string]any, n Node) (map[string][]byte, error) {
 			continue
 		case string:
 			text = []byte(v)
-			if rest, marked := bytes.CutPrefix(text, []byte(byteOrderMark)); marked && isUserData(rest) { // cloud-init would ignore it
+			if rest, marked := bytes.CutPrefix(text, []byte(textfile.Mark)); marked && isUserData(rest) { // cloud-init would ignore it
 				text = rest
 			}
 		case map[string]any, []any:

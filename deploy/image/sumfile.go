@@ -27,10 +27,7 @@ var (
 // fits any name. The name in a folder counts only if the bare name is not listed. A sum that its tag, or the last comment with the name of
 // a hash, gives to another algorithm does not count, whatever its length.
 func FindChecksum(file []byte, name string) (sum string) {
-	text, err := textfile.Decode(file)
-	if err != nil {
-		return ""
-	}
+	text := textfile.Decode(file)
 	if lone := strings.TrimSpace(string(text)); Algorithm(lone) != "" {
 		return strings.ToLower(lone)
 	}

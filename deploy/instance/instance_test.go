@@ -24,7 +24,7 @@ func TestKeysAsPeopleSaveThem(t *testing.T) {
 	assert.Equal(t, []string{key, `from="192.0.2.0/24",no-pty ` + key}, keys)
 	for text, want := range map[string]string{
 		"-----BEGIN OPENSSH PRIVATE KEY-----": "private key", "---- BEGIN SSH2 PUBLIC KEY ----": "ssh-keygen -i", "# none\n": "no key",
-		key + "\n" + key[:40]: "line 2", key[1:]: "line 1", "- " + key: "line 1", "web1 " + key: "line 1", key + key: "line 1",
+		key + "\n" + key[:40]: "line 2", key[1:]: "line 1", "- " + key: "line 1", "web1 " + key: "line 1", key + key: "line 1", key + "\r" + key: "line 1",
 	} {
 		_, err := ParseKeys(text)
 		assert.ErrorContains(t, err, want, text)

@@ -28,7 +28,7 @@ func ParseKeys(text string) (keys []string, _ error) {
 			continue
 		}
 		key, comment, options, err := parseKeyLine(line)
-		joined := strings.Contains(comment, " AAAA") // files without a final line break
+		joined := strings.Contains(comment, " AAAA") || strings.Contains(line, "\r") // files without a final line break, or with CR alone
 		strayPrefix := len(options) > 0 && !keyOption.MatchString(options[0])
 		unreadable := err != nil || !strings.Contains(line, key.Type())
 		if unreadable || joined || strayPrefix {

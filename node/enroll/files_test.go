@@ -62,6 +62,8 @@ func TestEachTableOfAJoinedFileHasItsOwnHeader(t *testing.T) {
 		first + "name,bmc,user,password\nb2,192.0.2.2,root,two\n",
 		first + "name,bmc,password,user\nb2,192.0.2.2,two,root\n",
 		first + "\uFEFFPassword,User Name,iDRAC IP,Host Name\r\ntwo,root,192.0.2.2,b2\r\n",
+		first + "\uFEFF\"password\",user,bmc,name\ntwo,root,192.0.2.2,b2\n",
+		first + "\uFEFFb2,192.0.2.2,root,two\n",
 		first + "extra.u1,extra.u2,name,bmc,password,user\n,,b2,192.0.2.2,two,root\n",
 		first + "\nRack 8,,,\n,,,\nServer,IPMI,Password,User\nb2,192.0.2.2,two,root\n",
 		first + "sep=;\nname;bmc;password;user;mac1\nb2;192.0.2.2;two;root;\n",
@@ -201,7 +203,7 @@ func TestAFileOfAnotherShapeIsDescribed(t *testing.T) {
 		"```yaml\n- name: a1\n```\n":                         "line 1: remove the ```",
 	})
 	for _, name := range []string{"f.json", "f.yaml", "pipe"} {
-		refused(t, name, map[string]string{"{\"nodes\":[\n{\"password\":\"hunter2\" \"bmc\":\"x\"}]}": "line 2, character 23: invalid JSON: a comma"})
+		refused(t, name, map[string]string{"{\"nodes\":[\n{\"password\":\"hunter2\" \"bmc\":\"x\"}]}": "line 2, character 23: invalid JSON: invalid character after"})
 	}
 }
 

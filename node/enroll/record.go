@@ -5,7 +5,6 @@ package enroll
 
 import (
 	"bytes"
-	"cmp"
 	"errors"
 	"fmt"
 	"io"
@@ -116,8 +115,8 @@ func (c Mapping) Read(name string, r io.Reader) ([]Record, error) {
 func (c Mapping) records(name string, content []byte) (records []Record, err error) {
 	parse := c.parseWorkbook
 	if !workbook.Is(content) {
-		content, err = textfile.Decode(content)
-		if err = cmp.Or(err, textfile.CheckUTF8(name, content)); err != nil {
+		content = textfile.Decode(content)
+		if err := textfile.CheckUTF8(name, content); err != nil {
 			return nil, err
 		}
 		parse = c.parseText

@@ -12,6 +12,8 @@ import (
 	"io"
 	"slices"
 	"strings"
+
+	"ferrite/internal/text/textfile"
 )
 
 // separators are those that spreadsheets and databases write.
@@ -62,6 +64,7 @@ func (r *rows) skip(text []byte) {
 		lines = 1
 	}
 	r.rest, r.line = r.rest[len(text):], r.line+lines
+	r.rest = bytes.TrimPrefix(r.rest, []byte(textfile.Mark)) // the next table may be a file that was appended
 }
 
 // peek reads the next row with a separator.

@@ -49,8 +49,8 @@ func TestUsersFileChangesAreLogged(t *testing.T) {
 	read("one more", 2, "users=2")
 	write("ada:$apr1$x$y\n")
 	read("no user of bcrypt", 0, "line=1 user=ada", "nobody can sign in")
-	write("ada:" + someHash + "\nops:$apr1$x$y\n\uFEFFbob:" + someHash + "\n")
-	read("one of three has no bcrypt", 2, "line=2 user=ops why=\"the hash is MD5", "users=2")
+	write("ada:" + someHash + "\nops:$apr1$x$y\nbob:" + someHash + "\n")
+	read("one of three has no bcrypt", 2, "line=2 user=ops why=\"what stands behind the colon is no bcrypt hash", "users=2")
 	write("ada:" + someHash + "\n")
 	read("again", 1, "users=1")
 	if err := os.Remove(file); err != nil {

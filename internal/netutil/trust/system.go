@@ -78,7 +78,7 @@ func Read(path string, more ...string) (*x509.CertPool, error) {
 		if info, err := os.Stat(file); err != nil || !info.Mode().IsRegular() || info.Size() == 0 {
 			continue
 		}
-		if text, err := textfile.Read(file); err == nil && pool.AppendCertsFromPEM(text) {
+		if b, err := textfile.ReadBytes(file); err == nil && pool.AppendCertsFromPEM(textfile.Decode(b)) {
 			found = true
 		}
 	}

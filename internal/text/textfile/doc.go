@@ -5,9 +5,9 @@
 //
 // # Usage
 //
-//	text, err := textfile.Read("cluster.key")         // without a byte-order mark, UTF-16 as UTF-8
+//	text, err := textfile.Read("cluster.key")         // UTF-8, or UTF-16 that begins with a byte-order mark
 //	text, err := textfile.ReadUTF8("ferrite.yaml")    // and every letter is what was typed, or the line is named
-//	pair, err := textfile.KeyPair("c.pem", "k.pem")   // for crypto/tls, with the cause if they do not fit
+//	pair, err := textfile.KeyPair("c.pem", "k.pem")   // for crypto/tls
 //	roots, err := textfile.Roots("ca.pem")
 //	users, remarks, err := textfile.ReadUsers("htpasswd")
 //

@@ -9,24 +9,16 @@ import (
 	"github.com/stretchr/testify/require"
 )
 
-func TestJSONErrorsNameLineAndCause(t *testing.T) {
+func TestJSONErrorsNameTheLineAndQuoteNothing(t *testing.T) {
 	require.NoError(t, CheckJSON([]byte(`{"a": [1, "b"]}`)))
 	for text, want := range map[string]string{
-		"{\n\"é\": 1 \"b\": 2}":  "line 2, character 8: invalid JSON: a comma or a closing bracket is missing",
-		"[1,\n2,\n]":             "line 3, character 1: invalid JSON: remove the comma",
-		"{\"a\": [\n1\n\n":       "line 2: invalid JSON: the text ends before",
-		"{'a': 1}":               "straight double quotes",
-		"{“a”: 1}":               "straight double quotes",
-		"{\n// note\n}":          "line 2, character 1: invalid JSON: JSON has no comments",
-		`{"user": "LAB\admin"}`:  `must be written as \\`,
-		"{\"a\": \"b,\n\"c\":1}": "line 1, character 10: invalid JSON: a closing quote is missing",
-		`{"a" 1}`:                "a colon is missing",
-		`{a: 1}`:                 "wanted a key in double quotes",
-		`{"a": True}`:            "wanted a string in double quotes",
-		`{} {}`:                  "more text follows",
-		"{\u00a0}":               "no-break space",
-		"":                       "the text ends before",
+		"{\n\"é\": 1 \"b\": 2}": "line 2, character 8: invalid JSON: invalid character after object key:value pair",
+		"{\"a\": [\n1":          "line 2, character 1: invalid JSON: unexpected end of JSON input",
+		"{'a': 1}":              "line 1, character 2: invalid JSON: invalid character looking for beginning of object key string",
+		`{"user": "LAB\admin"}`: "line 1, character 15: invalid JSON: invalid character in string escape code",
+		`{"password": trust}`:   "line 1, character 17: invalid JSON: invalid character in literal",
+		"":                      "line 1, character 1: invalid JSON: unexpected end of JSON input",
 	} {
-		require.ErrorContains(t, CheckJSON([]byte(text)), want, text)
+		require.EqualError(t, CheckJSON([]byte(text)), want, text)
 	}
 }

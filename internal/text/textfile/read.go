@@ -15,8 +15,8 @@ import (
 	"golang.org/x/text/transform"
 )
 
-// mark is the byte-order mark that Windows editors put before the first letter.
-const mark = "\uFEFF"
+// Mark is the byte-order mark that Windows editors put before the first letter.
+const Mark = "\uFEFF"
 
 // maxSize is far above any list of users or certificates. It stops the reading of a device or a disk image.
 const maxSize = 64 << 20
@@ -39,43 +39,26 @@ func ReadBytes(name string) ([]byte, error) {
 	return b, nil
 }
 
-// Read returns the text of a file without its byte-order mark, nor those of files that were put together to make it; UTF-16
-// becomes UTF-8. Other bytes stay as they are: a comment in an old code page is harmless.
+// Read returns the decoded text of a file. It refuses one whose lines a parser would misread, but not a comment in an old code page.
 func Read(name string) ([]byte, error) {
 	b, err := ReadBytes(name)
 	if err != nil {
 		return nil, err
 	}
-	text, err := Decode(b)
-	if err != nil {
-		return nil, fmt.Errorf("%s: %w", name, err)
+	text := Decode(b)
+	if at := bytes.Index(text, []byte("\n"+Mark)); at >= 0 {
+		return nil, fmt.Errorf("%s, line %d: begins with a byte-order mark, as when files are joined: remove it", name, lineAt(text, at+1))
+	}
+	if err := checkLines(name, text); err != nil {
+		return nil, err
 	}
 	return text, nil
 }
 
-// Decode is Read for the bytes of a file that came from elsewhere.
-func Decode(b []byte) ([]byte, error) {
-	text, _, err := transform.Bytes(unicode.BOMOverride(unmarked(b)), b)
-	if err != nil {
-		return nil, err
-	}
-	if bytes.IndexByte(text, '\n') < 0 { // lines may end as on old Macs
-		text = bytes.ReplaceAll(text, []byte("\r"), []byte("\n"))
-	}
-	return bytes.ReplaceAll(text, []byte("\n"+mark), []byte("\n")), nil
-}
-
-// unmarked decodes a text without a byte-order mark. No other text than UTF-16 has zero bytes between its letters.
-func unmarked(b []byte) transform.Transformer {
-	if len(b) >= 4 {
-		switch [4]bool{b[0] == 0, b[1] == 0, b[2] == 0, b[3] == 0} {
-		case [4]bool{false, true, false, true}:
-			return unicode.UTF16(unicode.LittleEndian, unicode.IgnoreBOM).NewDecoder()
-		case [4]bool{true, false, true, false}:
-			return unicode.UTF16(unicode.BigEndian, unicode.IgnoreBOM).NewDecoder()
-		}
-	}
-	return transform.Nop
+// Decode drops a leading byte-order mark, and converts UTF-16 that has one to UTF-8. Other bytes stay as they are.
+func Decode(b []byte) []byte {
+	text, _, _ := transform.Bytes(unicode.BOMOverride(transform.Nop), b) // these decoders replace bad input, and do not fail
+	return text
 }
 
 // ReadPassword reads a file that holds a password on its only line. Blanks belong to it, the end of the line and empty lines behind
@@ -110,32 +93,37 @@ func ReadUTF8(name string) ([]byte, error) {
 	return text, nil
 }
 
-// CheckUTF8 reports the first line of a file's decoded text that is not UTF-8.
+// CheckUTF8 returns an error unless a file's decoded text consists of lines in UTF-8.
 func CheckUTF8(name string, text []byte) error {
-	number := 0
-	for line := range bytes.Lines(text) {
-		number++
-		if why := foreign(line); why != "" {
-			return fmt.Errorf("%s, line %d: %s", name, number, why)
+	if err := checkLines(name, text); err != nil {
+		return err
+	}
+	for at := 0; at < len(text); {
+		r, size := utf8.DecodeRune(text[at:])
+		if r == utf8.RuneError && size == 1 {
+			return fmt.Errorf("%s, line %d: is not UTF-8 (byte %#x at character %d): the file was saved in a code page, like Windows-1252; save it as UTF-8",
+				name, lineAt(text, at), text[at], columnAt(text, at))
 		}
+		at += size
 	}
 	return nil
 }
 
-// foreign says why bytes are no text in UTF-8; "" = they are.
-func foreign(line []byte) string {
-	if bytes.IndexByte(line, 0) >= 0 {
-		return "holds a zero byte, which no text has: save it as UTF-8"
+// checkLines refuses what cannot be split into lines at LF. Otherwise a comment at its start would hide the whole file.
+func checkLines(name string, text []byte) error {
+	if at := bytes.IndexByte(text, 0); at >= 0 {
+		return fmt.Errorf("%s, line %d: holds a zero byte, like a binary file or UTF-16 without a byte-order mark: save it as text in UTF-8", name, lineAt(text, at))
 	}
-	if utf8.Valid(line) {
-		return ""
+	if text = bytes.TrimSpace(text); bytes.ContainsRune(text, '\r') && !bytes.ContainsRune(text, '\n') {
+		return fmt.Errorf("%s: its lines end with CR alone, as on old Macs: save it with LF or CRLF", name)
 	}
-	at := 0
-	for {
-		r, size := utf8.DecodeRune(line[at:])
-		if r == utf8.RuneError && size == 1 {
-			return fmt.Sprintf("is not UTF-8 (byte %#x at character %d): the file was saved in a code page, like Windows-1252; save it as UTF-8", line[at], utf8.RuneCount(line[:at])+1)
-		}
-		at += size
-	}
+	return nil
+}
+
+// lineAt returns the number of the line that holds a byte.
+func lineAt(text []byte, at int) int { return bytes.Count(text[:at], []byte("\n")) + 1 }
+
+// columnAt returns the number of a byte's character in its line.
+func columnAt(text []byte, at int) int {
+	return utf8.RuneCount(text[bytes.LastIndexByte(text[:at], '\n')+1:at]) + 1
 }

@@ -37,7 +37,6 @@ func TestTextIsReadAsEditorsSaveIt(t *testing.T) {
 	const want = "name: Größe\r\n"
 	for what, text := range map[string]string{
 		"UTF-8": want, "with a byte-order mark": "\uFEFF" + want, "UTF-16, little end first": utf16(want, false), "UTF-16, big end first": utf16(want, true),
-		"UTF-16 without a mark": utf16(want, false)[2:], "the same, big end first": utf16(want, true)[2:],
 	} {
 		for how, read := range map[string]func(string) ([]byte, error){"Read": Read, "ReadUTF8": ReadUTF8} {
 			if got, err := read(write(t, "f", text)); err != nil || string(got) != want {
@@ -45,9 +44,17 @@ func TestTextIsReadAsEditorsSaveIt(t *testing.T) {
 			}
 		}
 	}
-	for text, want := range map[string]string{"": "", "a\n\uFEFFb\n": "a\nb\n", "a\rb\r": "a\nb\n"} { // the second is two files in one
-		if got, err := ReadUTF8(write(t, "f", text)); err != nil || string(got) != want {
-			t.Errorf("%q: %q, %v; wanted %q", text, got, err, want)
+}
+
+func TestLinesThatWouldBeMisreadAreRefused(t *testing.T) {
+	for text, want := range map[string]string{
+		utf16("a: b\n", false)[2:]:      "line 1: holds a zero byte",
+		"*:admin\n\uFEFFbob:reader\n":   "line 2: begins with a byte-order mark",
+		"*:admin # all\rbob:reader\r":   "end with CR alone",
+		"*:admin # all\rbob:reader\r\n": "end with CR alone",
+	} {
+		if _, err := Read(write(t, "f", text)); err == nil || !strings.Contains(err.Error(), want) {
+			t.Errorf("%q: %v; wanted %q", text, err, want)
 		}
 	}
 }
@@ -71,7 +78,6 @@ func TestWhatIsNoUTF8IsNamedWithItsLine(t *testing.T) {
 	for text, want := range map[string]string{
 		"a: b\nname: Gr\xf6\xdfe\n": "line 2: is not UTF-8 (byte 0xf6 at character 9)",
 		"ä: \xe4":                   "line 1: is not UTF-8 (byte 0xe4 at character 4)",
-		"name\x00: a":               "line 1: holds a zero byte",
 	} {
 		file := write(t, "f", text)
 		if _, err := ReadUTF8(file); err == nil || !strings.Contains(err.Error(), file+", "+want) {

@@ -61,10 +61,6 @@ func Users(text []byte) (users []User, remarks []Remark) {
 		say := func(why string) { remarks = append(remarks, Remark{number, name, why}) }
 		cost, why := bcryptCost(hash)
 		switch {
-		case strings.ContainsRune(line, 0):
-			name = ""
-			say(foreign([]byte(line)))
-			continue
 		case !ok:
 			name = "" // it may be a password
 			say("has no colon: wanted user:bcrypt hash")
@@ -99,38 +95,14 @@ func Users(text []byte) (users []User, remarks []Remark) {
 
 var bcryptForm = regexp.MustCompile(`^\$2[aby]\$([0-9]{2})\$[./A-Za-z0-9]{53}$`)
 
-// otherHashes are the ones that htpasswd and its like write too.
-var otherHashes = []struct{ begins, name string }{
-	{"$apr1$", "MD5, which htpasswd makes without -B"},
-	{"$1$", "MD5"},
-	{"{SHA}", "SHA-1"},
-	{"{SSHA}", "SHA-1"},
-	{"$5$", "SHA-256"},
-	{"$6$", "SHA-512"},
-	{"$argon2", "Argon2"},
-	{"$y$", "yescrypt"},
-	{"$7$", "scrypt"},
-}
-
 // bcryptCost is the cost of a hash, or why the hash is unusable.
 func bcryptCost(hash string) (cost int, why string) {
-	if m := bcryptForm.FindStringSubmatch(hash); m != nil {
-		if cost, _ = strconv.Atoi(m[1]); cost < MinCost || cost > MaxCost {
-			return 0, fmt.Sprintf("the hash has a cost of %d: wanted %d to %d", cost, MinCost, MaxCost)
-		}
-		return cost, ""
+	m := bcryptForm.FindStringSubmatch(hash)
+	if m == nil {
+		return 0, "what stands behind the colon is no bcrypt hash: wanted one alone, as \"htpasswd -B\" writes it"
 	}
-	for _, o := range otherHashes {
-		if strings.HasPrefix(hash, o.begins) {
-			return 0, "the hash is " + o.name + ": wanted bcrypt, as \"htpasswd -B\" writes it"
-		}
+	if cost, _ = strconv.Atoi(m[1]); cost < MinCost || cost > MaxCost {
+		return 0, fmt.Sprintf("the hash has a cost of %d: wanted %d to %d", cost, MinCost, MaxCost)
 	}
-	const length = 60 // of a hash
-	switch short := strings.TrimSpace(hash); {
-	case short != hash && bcryptForm.MatchString(short):
-		return 0, "a blank stands before the hash: wanted none"
-	case strings.HasPrefix(short, "$2") && len(short) != length:
-		return 0, fmt.Sprintf("the bcrypt hash has %d characters: wanted %d, and nothing behind them", len(short), length)
-	}
-	return 0, "what stands behind the colon is no bcrypt hash: wanted one, as \"htpasswd -B\" writes it"
+	return cost, ""
 }

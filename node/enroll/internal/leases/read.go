@@ -112,7 +112,7 @@ func readText(name string) ([]byte, error) {
 	if err != nil || len(raw) > maxSize {
 		return nil, cmp.Or(err, fmt.Errorf("%s has more than %d MiB: if it is Kea's, let its cleanup run (lfc-interval)", name, maxSize>>20))
 	}
-	return textfile.Decode(raw)
+	return textfile.Decode(raw), nil
 }
 
 var errFields = errors.New("the line has a wrong number of fields")

@@ -167,11 +167,7 @@ func (o *Options) readFiles(order *Order, log io.Writer) error {
 
 // addKeys checks the keys here, so that a private key never leaves this machine.
 func (o *Order) addKeys(data []byte) error {
-	text, err := textfile.Decode(data)
-	if err != nil {
-		return err
-	}
-	keys, err := instance.ParseKeys(string(text))
+	keys, err := instance.ParseKeys(string(textfile.Decode(data)))
 	o.SSHKeys += strings.Join(keys, "\n") + "\n"
 	return err
 }

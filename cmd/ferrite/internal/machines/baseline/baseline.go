@@ -146,9 +146,7 @@ func readFile(name string, stdin io.Reader) (b client.Baseline, _ error) {
 		err = fmt.Errorf("it has more than %d KiB, so it is no baseline", maxFileBytes>>10)
 	}
 	if err == nil {
-		text, err = textfile.Decode(text)
-	}
-	if err == nil {
+		text = textfile.Decode(text)
 		if err := textfile.CheckUTF8(name, text); err != nil {
 			return b, err
 		}

@@ -88,11 +88,11 @@ func learnFile(r *redact.Redactor, file string) {
 	if info, err := os.Stat(file); file == "" || err != nil || info.Size() > 1<<20 {
 		return
 	}
-	b, err := textfile.Read(file)
+	b, err := textfile.ReadBytes(file)
 	if err != nil {
 		return // an unreadable file's secrets can reach the bundle only in places that the patterns redact
 	}
-	for line := range strings.Lines(string(b)) {
+	for line := range strings.Lines(string(textfile.Decode(b))) {
 		line = strings.TrimSpace(line)
 		if strings.HasPrefix(line, "-----") || strings.HasPrefix(line, "#") {
 			continue
@@ -125,11 +125,11 @@ func learnSettings(r *redact.Redactor, args []string) {
 
 // learnLines reads the file again, because one that is not UTF-8 has secrets too.
 func learnLines(r *redact.Redactor, file string) {
-	b, err := textfile.Read(file)
+	b, err := textfile.ReadBytes(file)
 	if err != nil {
 		return
 	}
-	for line := range strings.Lines(string(b)) {
+	for line := range strings.Lines(string(textfile.Decode(b))) {
 		line = strings.TrimSpace(line)
 		if at := strings.IndexAny(line, ":="); at > 0 { // YAML or INI
 			learn(r, []string{strings.TrimSpace(line[:at]) + "=" + strings.Trim(strings.TrimSpace(line[at+1:]), `"'`)})
