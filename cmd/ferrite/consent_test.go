@@ -133,8 +133,11 @@ func TestAPersonIsAskedBeforeALossAndAScriptIsWarned(t *testing.T) {
 	assert.Equal(t, "rebooted: n[1-5]\n", typeCommand(t, "node power reboot n[1-5] --wait").end(0))
 
 	noPlan := " --api " + without(t, address, "/v1/x/plan", http.StatusBadGateway)
+	s = typeCommand(t, "node power off n[1-6]"+noPlan)
+	assert.Contains(t, s.question(), "switch the machine off")
+	assert.Contains(t, s.press("\n").end(1), "nothing was changed")
 	s = typeCommand(t, "node provision undeploy n1 --wave-size 1"+noPlan)
-	assert.Regexp(t, `(?s)n1 is in use\..*Its instance will be removed.*502`, s.question())
+	assert.Regexp(t, `(?s)not known: .*502.*may be in use: n1\n.*undeploy or rebuild.*erase their disks`, s.question())
 	assert.Contains(t, activeNodes(), "n[1-8]")
 	assert.Contains(t, s.press("y\n").end(0), "available: n1")
 

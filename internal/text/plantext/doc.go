@@ -3,8 +3,7 @@
 
 // Package plantext says in whole sentences what a request costs its machines.
 //
-// The conductor words each plan with it, and the command line and the dashboard show the result. The command line calls it only where
-// the conductor has sent no sentences, so that a person is still asked.
+// The conductor words each plan with it, and the command line and the dashboard show the result.
 //
 // The functions are pure. The sentences quote users and machines, so whoever shows them must treat them as text.
 package plantext

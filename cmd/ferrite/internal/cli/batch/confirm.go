@@ -23,8 +23,7 @@ import (
 // confirm returns an error unless the request may be sent to the nodes. It asks at most one kind of question about losses.
 func (m *Runner) confirm(c *cobra.Command, what string, names []string) error {
 	j := &m.job
-	order := consent.Order{What: what, Verb: j.request.Verb, Target: j.request.Target, Names: names, Selected: Selects(c), API: j.api}
-	order.Installer = m.Installer
+	order := consent.Order{What: what, Verb: j.request.Verb, Target: j.request.Target, Names: names, Selected: Selects(c)}
 	order.Plan = func(ctx context.Context) (*client.Plan, error) {
 		if m.Notices && len(names) == 1 { // a silent conductor must not hold up one node for longer than its user allows
 			var cancel context.CancelFunc

@@ -41,7 +41,6 @@ type Runner struct {
 	ReadsBMCs bool // Read asks BMCs, and not only the conductor
 
 	Provision string // the provision verb that the nodes get, so that failed ones are told their next command; "" = none
-	Installer bool   // the verb boots an installer
 
 	// Revise is called when all requests have ended, and returns what has become of each node that has accepted its own; nil = as asked.
 	Revise func(context.Context) (outcome func(name string) string)

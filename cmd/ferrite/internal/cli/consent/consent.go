@@ -9,7 +9,6 @@ import (
 	"fmt"
 	"net/http"
 	"slices"
-	"strings"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -39,8 +38,6 @@ type Order struct {
 	Verb, Target string   // as in a job
 	Names        []string // of the nodes
 	Selected     bool     // a selector has found them, so the user may not know which they are
-	Installer    bool     // the deployment boots an installer
-	API          *client.Client
 	Plan         func(context.Context) (*client.Plan, error)
 }
 
@@ -53,8 +50,7 @@ type Given struct {
 
 // Obtain returns an error unless the order may be sent. With yes it warns instead of asking.
 func (o Order) Obtain(c *cobra.Command, yes bool) (Given, error) {
-	log := c.ErrOrStderr()
-	asks := !yes && ui.Typed(c.InOrStdin(), log)
+	asks := !yes && ui.Typed(c.InOrStdin(), c.ErrOrStderr())
 	if !asks {
 		plan, err := o.plan(c.Context())
 		if err != nil {
@@ -63,23 +59,40 @@ func (o Order) Obtain(c *cobra.Command, yes bool) (Given, error) {
 		o.warn(c, plan)
 		return Given{InUse: &plan.InUse}, nil
 	}
+	return o.ask(c)
+}
+
+// ask obtains the consent of a person. It plans again after each answer, because the nodes can change while a person reads.
+func (o Order) ask(c *cobra.Command) (Given, error) {
+	log := c.ErrOrStderr()
 	var agreed *client.Plan
-	for { // the nodes can change while a person reads
-		plan, inUse, err := o.planOrGuess(c.Context())
+	agreedWithoutPlan := false
+	for {
+		plan, err := o.plan(c.Context())
 		switch {
-		case err != nil:
+		case o.stopsOrder(err):
 			return Given{}, err
+		case err != nil && agreedWithoutPlan:
+			return Given{Typed: true, Asked: true}, nil
+		case err != nil && !o.needsConsentWithoutPlan():
+			return Given{Typed: true, Asked: agreed != nil}, nil
+		case err != nil:
+			if err := o.askWithoutPlan(c, err); err != nil {
+				return Given{}, err
+			}
+			agreedWithoutPlan = true
+			continue
 		case plan.Refusal != "": // if the cause ended before the request, the job would start without a question
 			return Given{}, errors.New(ui.Plain(plan.Refusal))
 		case agreed == nil && !o.needsConsent(plan):
 			o.warn(c, plan)
-			return Given{Typed: true, InUse: inUse}, nil
+			return Given{Typed: true, InUse: &plan.InUse}, nil
 		case agreed != nil && !exceeds(plan, agreed):
-			return Given{Typed: true, Asked: true, InUse: inUse}, nil
+			return Given{Typed: true, Asked: true, InUse: &plan.InUse}, nil
 		case agreed != nil:
 			fmt.Fprintln(log, "\nThe nodes have changed meanwhile, and more would be lost. Nothing has been sent yet.")
 		}
-		fmt.Fprint(log, o.describe(plan, false))
+		fmt.Fprint(log, describe(plan, false))
 		if err := cmdutil.Prompt(c, question(o.What, len(o.Names), plan)); err != nil {
 			return Given{}, err
 		}
@@ -92,11 +105,11 @@ func (o Order) Show(c *cobra.Command) map[string]Obstructed {
 	plan, err := o.plan(c.Context())
 	switch {
 	case err == nil && isHarmful(plan) && plan.Refusal == "":
-		fmt.Fprint(c.ErrOrStderr(), o.describe(plan, true))
+		fmt.Fprint(c.ErrOrStderr(), describe(plan, true))
 	case err == nil:
 		fmt.Fprint(c.ErrOrStderr(), notes(plan))
-	case o.worstCase() != harmless && client.Status(err) != http.StatusBadRequest: // the dry run reports a bad request
-		ui.Warn(c.ErrOrStderr(), "What would be lost is not known: "+whyNoPlan(err))
+	case o.declaresHarm() && client.Status(err) != http.StatusBadRequest: // the dry run reports a bad request
+		warnOfNoPlan(c, err)
 	}
 	if err != nil {
 		return nil
@@ -108,7 +121,7 @@ func (o Order) Show(c *cobra.Command) map[string]Obstructed {
 // MayHarm reports whether the order can need consent. The conductor judges every provision verb and deletion, and even one
 // node can have more than a handful of children.
 func (o Order) MayHarm() bool {
-	return o.Verb == "provision" || o.Verb == "delete" || o.worstCase() != harmless
+	return o.Verb == "provision" || o.Verb == "delete" || o.declaresHarm()
 }
 
 func (o Order) plan(ctx context.Context) (*client.Plan, error) {
@@ -117,26 +130,9 @@ func (o Order) plan(ctx context.Context) (*client.Plan, error) {
 	return o.Plan(ctx)
 }
 
-// planOrGuess returns inUse only with the conductor's own plan.
-func (o Order) planOrGuess(ctx context.Context) (plan *client.Plan, inUse *int, err error) {
-	if plan, err = o.plan(ctx); err == nil {
-		return plan, &plan.InUse, nil
-	} else if client.Status(err) == http.StatusConflict { // the job would be refused likewise
-		return nil, nil, err
-	}
-	ctx, cancel := context.WithTimeout(ctx, planTimeout)
-	defer cancel()
-	plan, err = o.guess(ctx, whyNoPlan(err))
-	return plan, nil, err
-}
-
-func whyNoPlan(err error) string {
-	return strings.TrimSuffix(ui.OneLine(err), ".") + "."
-}
-
 func (o Order) warn(c *cobra.Command, plan *client.Plan) {
 	if o.needsConsent(plan) && isHarmful(plan) {
-		fmt.Fprint(c.ErrOrStderr(), "warning: ", o.describe(plan, false))
+		fmt.Fprint(c.ErrOrStderr(), "warning: ", describe(plan, false))
 	} else {
 		fmt.Fprint(c.ErrOrStderr(), notes(plan))
 	}

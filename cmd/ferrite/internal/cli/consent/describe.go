@@ -6,6 +6,7 @@ package consent
 import (
 	"cmp"
 	"fmt"
+	"io"
 	"slices"
 	"strings"
 
@@ -13,7 +14,6 @@ import (
 	"ferrite/cmd/ferrite/internal/cli/ui"
 	"ferrite/internal/text/hostrange"
 	"ferrite/internal/text/plantext"
-	"ferrite/node"
 )
 
 // Bounds of a description.
@@ -25,11 +25,8 @@ const (
 )
 
 // describe lays out the sentences of a plan with its disks and warnings. Only a dry run shows every group.
-func (o Order) describe(plan *client.Plan, dryRun bool) string {
-	text := plan.Text
-	if text == nil {
-		text = o.word(plan, dryRun)
-	}
+func describe(plan *client.Plan, dryRun bool) string {
+	text := cmp.Or(plan.Text, &client.PlanText{})
 	members := askedMembers
 	if dryRun {
 		members = dryRunMembers
@@ -61,10 +58,10 @@ func (o Order) describe(plan *client.Plan, dryRun bool) string {
 }
 
 // writeLines leaves out empty lines.
-func writeLines(b *strings.Builder, indent string, lines ...string) {
+func writeLines(w io.Writer, indent string, lines ...string) {
 	for _, line := range lines {
 		if line != "" {
-			fmt.Fprintln(b, indent+ui.Plain(line))
+			fmt.Fprintln(w, indent+ui.Plain(line))
 		}
 	}
 }
@@ -121,26 +118,6 @@ func orUnknown(texts ...string) (shown []string) {
 		shown = append(shown, cmp.Or(text, "?"))
 	}
 	return shown
-}
-
-// word gives sentences to a guess, and to the plan of a conductor before 0.6.0.
-func (o Order) word(plan *client.Plan, dryRun bool) *client.PlanText {
-	groups := make([]plantext.Group, len(plan.Groups))
-	for k, g := range plan.Groups {
-		groups[k] = factsOf(g)
-		groups[k].Installer = o.Installer
-	}
-	text := plantext.Request{
-		DryRun:   dryRun,
-		Restarts: node.PowerState(o.Target).IsReboot(),
-		Rebuilds: o.Target == node.VerbRebuild,
-	}.Text(groups)
-
-	out := &client.PlanText{Summary: text.Summary, Rest: text.Rest, Spared: text.Spared, Refused: text.Refused}
-	for _, l := range text.Losses {
-		out.Losses = append(out.Losses, client.PlanLoss(l))
-	}
-	return out
 }
 
 func factsOf(g client.PlanGroup) plantext.Group {

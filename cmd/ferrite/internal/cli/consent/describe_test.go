@@ -12,7 +12,22 @@ import (
 	"github.com/stretchr/testify/assert"
 
 	"ferrite/client"
+	"ferrite/internal/text/plantext"
 )
+
+// worded describes a plan that has got its sentences as from a conductor.
+func worded(plan *client.Plan, q plantext.Request) string {
+	var groups []plantext.Group
+	for _, g := range plan.Groups {
+		groups = append(groups, factsOf(g))
+	}
+	text := q.Text(groups)
+	plan.Text = &client.PlanText{Summary: text.Summary, Rest: text.Rest, Spared: text.Spared, Refused: text.Refused}
+	for _, l := range text.Losses {
+		plan.Text.Losses = append(plan.Text.Losses, client.PlanLoss(l))
+	}
+	return describe(plan, q.DryRun)
+}
 
 func TestADescriptionNamesEachDisk(t *testing.T) {
 	erased := client.PlanDisk{Fate: client.DiskErased, Name: "/dev/sda", Model: "PM893\x1b[2J", SizeBytes: 960e9, Transport: "sata"}
@@ -41,30 +56,7 @@ On n3, the firmware (bios) will be replaced.
 Nothing is lost on n5.
 n[6-7] (2 nodes) would refuse the request now.
 warning: The term !r4* excludes no node.
-`, Order{}.describe(plan, false))
-}
-
-func TestTheLossOfOneMachineIsSaidInWholeSentences(t *testing.T) {
-	disks := []client.PlanDisk{{Fate: client.DiskErased, Name: "/dev/sda"}}
-	risked := client.PlanGroup{ErasesUnknownDisks: true, Disks: []client.PlanDisk{{Fate: client.DiskAtRisk, Name: "/dev/sda"}}}
-	for _, row := range []struct {
-		order Order
-		group client.PlanGroup
-		want  string
-	}{
-		{Order{}, client.PlanGroup{InUse: true, StopsSystem: true, Disks: disks}, "n1 is in use. It will be switched off, and /dev/sda erased."},
-		{Order{}, client.PlanGroup{StopsSystem: true, Firmware: []string{"bios"}}, "n1 will be restarted, and the firmware (bios) replaced."},
-		{Order{Verb: "power", Target: "rebooting"}, client.PlanGroup{StopsSystem: true}, "n1 will be restarted."},
-		{Order{Installer: true}, risked, "On n1, the installer may erase /dev/sda and further disks."},
-		{Order{}, risked, "On n1, /dev/sda and further disks may be erased or overwritten."},
-		{Order{}, client.PlanGroup{ErasesUnknownDisks: true, Disks: disks}, "On n1, /dev/sda will be erased. In addition, further disks may be erased or overwritten."},
-		{Order{Verb: "provision", Target: "rebuild"}, client.PlanGroup{InUse: true, Lost: true, DestroysData: true}, "n1 is in use. Its system will be replaced."},
-		{Order{}, client.PlanGroup{InUse: true, Lost: true}, "n1 is in use. Its node will be deleted."},
-	} {
-		row.group.Nodes, row.group.Count = "n1", 1
-		first, _, _ := strings.Cut(row.order.describe(&client.Plan{Groups: []client.PlanGroup{row.group}}, false), "\n")
-		assert.Equal(t, row.want, first)
-	}
+`, worded(plan, plantext.Request{}))
 }
 
 func TestAQuestionAboutManyNodesFitsAScreen(t *testing.T) {
@@ -74,11 +66,11 @@ func TestAQuestionAboutManyNodesFitsAScreen(t *testing.T) {
 			Nodes: fmt.Sprintf("r%03dn[01-50]", rack), Count: 50, InUse: true, Lost: true, DisksKnown: true, Disks: []client.PlanDisk{{Fate: client.DiskErased}},
 		})
 	}
-	text := Order{}.describe(plan, false)
+	text := worded(plan, plantext.Request{})
 	assert.Less(t, strings.Count(text, "\n"), 24)
 	assert.Contains(t, text, "10000 of them are in use")
 	assert.Contains(t, text, "r[006-199]n[01-50] (9700 nodes) are in use. On each, all disks will be erased or overwritten. Its instance will be removed.\n")
-	assert.Equal(t, 200, strings.Count(Order{}.describe(plan, true), "would be removed"), "a dry run shows every group")
+	assert.Equal(t, 200, strings.Count(worded(plan, plantext.Request{DryRun: true}), "would be removed"), "a dry run shows every group")
 }
 
 func TestTheHeaviestLossesComeFirstAndTheRestHasItsKind(t *testing.T) {
@@ -97,7 +89,7 @@ func TestTheHeaviestLossesComeFirstAndTheRestHasItsKind(t *testing.T) {
 	assert.Regexp(t, `(?s)\nused .*\nOn unknown, .*\nOn whole, .*\nOn n0, .*
 On n\[3-5\] \(3 nodes\), some disks will be erased or overwritten.
 On small, all disks will be erased or overwritten.
-A --dry-run for the same nodes`, Order{}.describe(plan, false))
+A --dry-run for the same nodes`, worded(plan, plantext.Request{}))
 }
 
 func TestOnlyANewLossNeedsNewConsent(t *testing.T) {
@@ -116,7 +108,7 @@ func TestTheConductorsSentencesAreShownAsText(t *testing.T) {
 		Groups: []client.PlanGroup{{Nodes: "n1", Count: 1, Lost: true, Warnings: []string{"It is old."}}},
 		Text:   &client.PlanText{Losses: []client.PlanLoss{{Sentence: "n1 will\x1b[2J melt."}}},
 	}
-	assert.Equal(t, "n1 will [2J melt.\n    It is old.\n", Order{}.describe(plan, false))
+	assert.Equal(t, "n1 will [2J melt.\n    It is old.\n", describe(plan, false))
 }
 
 func TestANoticeThatAsksNeedsConsentForEachNode(t *testing.T) {

@@ -3,6 +3,6 @@
 
 // Package consent shows what a command would destroy, and asks the person who has typed it. A script gets the same text as a warning.
 //
-// The losses and their sentences come from the conductor's plan. Without one, a person is asked on the basis of the nodes' states, and a script runs as it is.
+// The losses and their sentences come from the conductor's plan. Without one, a person is asked by what the verb declares, and a script runs as it is.
 // Everything is written to standard error.
 package consent

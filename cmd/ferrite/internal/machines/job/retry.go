@@ -21,7 +21,7 @@ var retried = []string{"failed", "skipped"}
 // orderOf returns a job's request for all its nodes.
 func orderOf(api *client.Client, job *client.Job) consent.Order {
 	return consent.Order{
-		What: strings.TrimSuffix(jobAction(job), dryRunMark), Verb: job.Verb, Target: job.Target, API: api,
+		What: strings.TrimSuffix(jobAction(job), dryRunMark), Verb: job.Verb, Target: job.Target,
 		Plan: func(ctx context.Context) (*client.Plan, error) { return api.JobPlan(ctx, job.UUID) },
 	}
 }

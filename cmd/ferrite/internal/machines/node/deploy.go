@@ -125,7 +125,6 @@ func (d *deployCommand) run(c *cobra.Command, args []string) error {
 		return cmdutil.Explain(err, d.API)
 	}
 	if order.Installer != nil {
-		d.Installer = true
 		d.Hint = func(failed []string) string {
 			return fmt.Sprintf("an installer that has failed may have left a system, so check '%s' and add --reinstall to run one again", hostrange.Fold(failed))
 		}
