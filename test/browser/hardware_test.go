@@ -127,7 +127,7 @@ func TestTheSearchAndSelectorsFindTheSameHardware(t *testing.T) {
 		p.finds(query, want)
 	}
 	p.finds("firmware.bios<2.10", "r1n1")
-	p.sees("#incomparable", "cannot be compared: r1n4$")
+	p.sees("#incomparable", "cannot be compared with it: r1n4[.]$")
 	p.audit("incomparable")
 
 	p.fill("#find", "sn-c")

@@ -17,11 +17,8 @@ func TestDashboardModel(t *testing.T) {
 	if testing.Short() || os.Getenv("FERRITE_BIN") == "" {
 		t.Skip(`run by "make browser"`)
 	}
-	pairs, err := os.ReadFile("../../node/inventory/fwversion/testdata/pairs.json")
-	require.NoError(t, err)
 	built := api.Build(api.BuildOptions{
 		EntryPoints: []string{"../../httpapi/web/testdata/model/index.ts"}, Bundle: true, Format: api.FormatIIFE, GlobalName: "suite",
-		Define: map[string]string{"VERSION_PAIRS": string(pairs)},
 	})
 	require.Empty(t, built.Errors)
 

@@ -4,8 +4,9 @@
 import type { ComponentChildren } from "preact";
 import type { Colouring } from "../model/colouring";
 import { termsOf, toggleTerm } from "../model/filter";
-import { count, number, some } from "../model/format";
-import { incomparable, matching } from "../state/derived";
+import { count, number } from "../model/format";
+import { matching } from "../state/derived";
+import { incomparable } from "../state/fields";
 import { rows } from "../state/fleet";
 import { go, hrefWith, query } from "../state/route";
 import { useKeys } from "../ui/keys";
@@ -15,7 +16,6 @@ import { Mark } from "../ui/Mark";
 export function Legend({ colouring: { categories, counts }, children }: { colouring: Colouring; children?: ComponentChildren }) {
   const terms = termsOf(query.value);
   const links = categories.map(({ term }) => term && hrefWith({ q: toggleTerm(query.value, term) }));
-  const leftOut = incomparable.value.map((row) => row.name);
   useKeys(Object.fromEntries(links.map((link, n) => [n + 1, () => link && go(link)])));
   return (
     <ul class="legend" aria-label="Node counts">
@@ -25,10 +25,10 @@ export function Legend({ colouring: { categories, counts }, children }: { colour
           {count(rows.value.length, "node")}
         </strong>
       </li>
-      {leftOut.length > 0 && (
+      {incomparable.value && (
         <li>
-          <span id="incomparable" class="muted" title={some(leftOut, 100)}>
-            Left out, because the version cannot be compared: {some(leftOut, 3)}
+          <span id="incomparable" class="muted">
+            {incomparable.value}
           </span>
         </li>
       )}

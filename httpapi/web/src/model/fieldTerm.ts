@@ -5,6 +5,7 @@
 
 import { hostOf, isIPv4 } from "./bmc";
 import { type Field, macDigits, readerOf } from "./fields";
+import { versionsOf } from "./hardware";
 import { namePattern } from "./names";
 import type { Row } from "./row";
 
@@ -60,4 +61,14 @@ export function anyValue(field: Field, fits: (value: string) => boolean): (row: 
 export function fieldTerm(field: Field, alternatives: Wanted[]) {
   const fitters = alternatives.map((wanted) => fitter(field, wanted));
   return anyValue(field, (value) => fitters.some((fits) => fits(value)));
+}
+
+/** Compiles firmware.COMPONENT:VALUE,VALUE, which compares text. Only the conductor orders versions. */
+export function firmwareTerm(component: string, alternatives: Wanted[]) {
+  const fitters = alternatives.map((wanted) => fitter({ name: component, title: "", kind: "text" }, wanted));
+  const fits = (version: string) => fitters.some((fitsOne) => fitsOne(version));
+  return (row: Row) => {
+    const versions = versionsOf(row.machine.firmware, component);
+    return versions.length ? versions.some(fits) : fits("");
+  };
 }

@@ -5,8 +5,7 @@ import { causeOf } from "./attention";
 import { hostOf, isIPv4 } from "./bmc";
 import { idOf } from "./columns";
 import { type Field, findField, HELD, macDigits } from "./fields";
-import { anyValue, canonicalHost, fieldTerm } from "./fieldTerm";
-import { COMPARISONS, firmwareTerm } from "./firmwareTerm";
+import { anyValue, canonicalHost, fieldTerm, firmwareTerm } from "./fieldTerm";
 import { AGE_LABELS, ageClass } from "./freshness";
 import { HEALTH_FIELD, HEALTHS, toHealth } from "./health";
 import { namePattern } from "./names";
@@ -77,6 +76,9 @@ function contains(word: string): Predicate {
     (id.length >= 8 && row.id.startsWith(id));
 }
 
+/** The signs of a difference that each comparison accepts. */
+const COMPARISONS: Record<string, number[]> = { "<": [-1], "<=": [-1, 0], ">": [1], ">=": [0, 1] };
+
 /** Compiles a comparison, which no unknown value passes. It returns a hint if the term is wrong. */
 function comparison(field: Field, operator: string, operand: string): Test | string {
   const mayBeNumber = isOrdered(field.name) || field.kind === "number" || field.name.includes(".");
@@ -136,9 +138,7 @@ function parseTerm(source: string) {
   const [key, value] = [/^(extra|properties)\./.test(written) ? written : written?.toLowerCase(), rest.toLowerCase()];
   // cpus:>=64 means cpus>=64, whereas age:>15m names an entry of the legend.
   const inner = operator === ":" && isOrdered(key) && /^([<>]=?)(.*)$/s.exec(value);
-  // "!=" is not the opposite of "=" for a version that cannot be compared.
-  const differs = operator === "!=" && !isFirmware(key);
-  return { negated: !!not !== differs, prefix: key, operator: inner ? inner[1] : operator, value: inner ? inner[2] : value };
+  return { negated: !!not !== (operator === "!="), prefix: key, operator: inner ? inner[1] : operator, value: inner ? inner[2] : value };
 }
 
 /** Reports whether a term is written as in a selector, and has a key that is not just the dashboard's. */
@@ -149,12 +149,11 @@ function isFieldTerm(source: string): boolean {
 }
 
 const NAME_TERM = /^!?[\w.~*,[\]-]+$/;
-const VERSION_TERM = /^firmware\.(bios|bmc|nic|nic:[^<>=!]+)([<>]=?|!?=)[^*]*\d[^*]*$/;
 
-/** Takes the selector out of a query, for the conductor to judge. Versions stay, so that the legend can name the incomparable ones. */
+/** Takes the selector out of a query, for the conductor to judge. */
 export function splitQuery(query: string): { selector: string; search: string } {
   const terms = termsOf(query);
-  const taken = terms.some(isFieldTerm) ? terms.filter((one) => NAME_TERM.test(one) || (isFieldTerm(one) && !VERSION_TERM.test(one))) : [];
+  const taken = terms.some(isFieldTerm) ? terms.filter((one) => NAME_TERM.test(one) || isFieldTerm(one)) : [];
   return { selector: taken.join(" "), search: terms.filter((one) => !taken.includes(one)).join(" ") };
 }
 
@@ -163,20 +162,19 @@ interface Filter {
   matches: Predicate;
   /** Says what is wrong with the query. */
   hint?: string;
-  /** Finds the nodes that are left out only because their versions cannot be compared. It is missing without a firmware term. */
-  incomparable?: Predicate;
   /** The fields that must be fetched for it. Until then, their terms hold for no node, whether they are negated or not. */
   needs: string[];
 }
 
-/** A compiled term. It gives undefined for a node whose version cannot be compared, or whose field has not been read. */
+/** A compiled term. It gives undefined for a node whose field has not been read. */
 type Test = (row: Row) => boolean | undefined;
 
 function compileTerm(key: string | undefined, field: Field | undefined, operator: string, value: string): Test | string {
-  const compares = operator in COMPARISONS;
-  if (key && isFirmware(key))
-    return firmwareTerm(key.slice("firmware.".length), operator, (compares ? [value] : alternativesOf(value)).map(valueOf));
-  if (compares) return comparison(field ?? { name: key!, title: "", kind: "text" }, operator, unquote(value));
+  if (key && isFirmware(key)) {
+    if (operator !== ":") return `Compare versions as in a selector, like ${key}>=2.10, without "!" before the key or ":" behind it.`;
+    return firmwareTerm(key.slice("firmware.".length), alternativesOf(value).map(valueOf));
+  }
+  if (operator in COMPARISONS) return comparison(field ?? { name: key!, title: "", kind: "text" }, operator, unquote(value));
   if (!field) return predicate(key, value);
   const wanted = alternativesOf(value).map(valueOf);
   // A mistyped value must not read as "nothing is broken".
@@ -217,7 +215,6 @@ const refuse = (hint: string) => ({ matches: () => false, hint, needs: [] });
 export function compileFilter(query: string, listed: Field[] = []): Filter {
   const clauses = new Map<string, Test[]>();
   const needs = new Set<string>();
-  let comparesFirmware = false;
   for (const source of termsOf(query)) {
     const { negated, prefix, operator, value } = parseTerm(source);
     const field = listedField(prefix, listed);
@@ -230,13 +227,11 @@ export function compileFilter(query: string, listed: Field[] = []): Filter {
     const read = field ?? address?.needs;
     if (read && !HELD.has(read.name)) needs.add(read.name);
     if (typeof test === "string") return refuse(test);
-    comparesFirmware ||= known && isFirmware(prefix);
     const isAlternative = !negated && (operator === ":" || !!address);
     const clause = key && isAlternative ? `${key}:` : source;
     clauses.set(clause, [...(clauses.get(clause) ?? []), negated ? opposite(test) : test]);
   }
   const all = [...clauses.values()];
   const matches = (row: Row) => all.every((alternatives) => alternatives.some((test) => test(row)));
-  const mayMatch = (row: Row) => all.every((alternatives) => alternatives.some((test) => test(row) !== false));
-  return { matches, needs: [...needs], incomparable: comparesFirmware ? (row) => mayMatch(row) && !matches(row) : undefined };
+  return { matches, needs: [...needs] };
 }

@@ -48,10 +48,6 @@ export function colouringBy(readMode: () => string): ReadonlySignal<Colouring> {
 }
 
 const filtered = subset(() => filter.value.matches);
-const undecided = subset(() => filter.value.incomparable ?? (() => false));
-
-/** The nodes that the filter leaves out because their firmware versions cannot be compared. */
-export const incomparable = computed(() => (filter.value.incomparable ? undecided.value : []));
 
 /** The nodes that pass the filter. */
 export const matching = computed(() => (query.value ? filtered.value : rows.value));

@@ -31,7 +31,7 @@ export const columns = computed(() => columnsOf(listed.value, chosen.value.split
 /** The part of the query that the conductor judges, or "". */
 export const selector = computed(() => splitQuery(query.value).selector);
 
-const judged = signal<{ selector: string; uuids: string; hint?: string }>({ selector: "", uuids: "" });
+const judged = signal<{ selector: string; uuids: string; hint?: string; leftOut?: string }>({ selector: "", uuids: "" });
 const selectorWaits = computed(() => !!selector.value && judged.value.selector !== selector.value);
 
 /** Asks the conductor which nodes the selector chooses. Without an answer it chooses none. */
@@ -39,8 +39,12 @@ export async function readSelected() {
   const asked = selector.value;
   if (!asked && !judged.value.selector) return;
   try {
-    const uuids = asked && (await get<Fleet>(`x/fleet?fields=uuid&selector=${encodeURIComponent(asked)}`)).uuids;
-    judged.value = { selector: asked, uuids };
+    const argument = `selector=${encodeURIComponent(asked)}`;
+    const [fleet, left] = await Promise.all([
+      asked ? get<Fleet>(`x/fleet?fields=uuid&${argument}`) : undefined,
+      asked.includes("firmware.") ? get<{ warnings: string[] }>(`x/firmware/incomparable?${argument}`) : undefined,
+    ]);
+    judged.value = { selector: asked, uuids: fleet?.uuids ?? "", leftOut: left?.warnings.join(" ") };
   } catch (error) {
     judged.value = { selector: asked, uuids: "", hint: messageOf(error) };
   }
@@ -50,14 +54,15 @@ export async function readSelected() {
 const chosenIDs = computed(() => (selectorWaits.value ? "" : judged.value.uuids));
 const refusal = computed(() => judged.value.hint);
 
+/** The conductor's sentences about the nodes that the selector leaves out because their firmware versions cannot be compared. */
+export const incomparable = computed(() => (selectorWaits.value ? undefined : judged.value.leftOut));
+
 /** The compiled filter. */
 export const filter = computed(() => {
   const search = compileFilter(splitQuery(query.value).search, listed.value);
   if (!selector.value) return search;
   const ids = new Set(chosenIDs.value.match(/.{32}/g));
-  const among = (test: (row: Row) => boolean) => (row: Row) => ids.has(row.id) && test(row);
-  const incomparable = search.incomparable && among(search.incomparable);
-  return { ...search, matches: among(search.matches), incomparable, hint: search.hint ?? refusal.value };
+  return { ...search, matches: (row: Row) => ids.has(row.id) && search.matches(row), hint: search.hint ?? refusal.value };
 });
 
 /** The names of the fields that must be fetched for the page, joined by commas. */

@@ -68,7 +68,7 @@ test("a field term makes a selector, and the dashboard keeps its own terms", () 
     ["gpu r1* rack:r1", "", "gpu r1* rack:r1"],
     ["r1* !r1n01 trait=A state:failed cpus>8", "r1* !r1n01 trait=A cpus>8", "state:failed"],
     ['gpu rack=r1 !power=on "a=b" https://bmc/?a=b', "", 'gpu rack=r1 !power=on "a=b" https://bmc/?a=b'],
-    ["n1 firmware.bios<2.10 firmware.bmc=U3* firmware.cpld=1", "n1 firmware.bmc=U3* firmware.cpld=1", "firmware.bios<2.10"],
+    ["n1 firmware.bios<2.10 firmware.bmc=U3* firmware.nic:9.1", "n1 firmware.bios<2.10 firmware.bmc=U3*", "firmware.nic:9.1"],
   ])
     equal(splitQuery(query), { selector, search }, query);
   equal(names(fleet.filter(compileFilter("rack=r1,r2 rack=r2").matches)), "r2n01");
