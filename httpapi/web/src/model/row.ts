@@ -6,7 +6,7 @@ import { text } from "./format";
 import { UNKNOWN_MACHINE } from "./hardware";
 import type { Health } from "./health";
 import { type Place, placeOf } from "./place";
-import { phaseOf, type Status, statusOf } from "./status";
+import { phaseOf, powerStatus, type Status } from "./status";
 
 /** The fields that the dashboard keeps for every node. */
 export const ROW_FIELDS = [
@@ -139,4 +139,13 @@ export class Row implements Place {
     this.overdue = interval > 0 && this.synced && age !== null && Math.min(age, syncedFor) > Math.max(3 * interval, 30);
     this.status = statusOf(this);
   }
+}
+
+/** Gives a node exactly one state. Maintenance set by an operator hides a failure, because somebody has seen it. */
+function statusOf(row: Row): Status {
+  if (row.fault) return "fault";
+  if (row.maintenance) return "held";
+  if (row.phase === "fault") return "fault";
+  if (row.targetPower || row.phase === "moving") return "moving";
+  return row.overdue ? "unknown" : powerStatus(row.power);
 }

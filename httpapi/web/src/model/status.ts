@@ -1,8 +1,6 @@
 // Copyright 2026 The Ferrite Authors
 // SPDX-License-Identifier: Apache-2.0
 
-import type { Row } from "./row";
-
 /** The six states that the dashboard draws. Each has a colour token (--s-NAME) and a shape. */
 export const STATUSES = ["on", "off", "moving", "held", "fault", "unknown"] as const;
 export type Status = (typeof STATUSES)[number];
@@ -56,15 +54,6 @@ export function powerStatus(state: string): Status {
   if (state === "power on") return "on";
   if (state === "power off") return "off";
   return state === "error" ? "fault" : "unknown";
-}
-
-/** Gives a node exactly one state. Maintenance set by an operator hides a failure, because somebody has seen it. */
-export function statusOf(row: Row): Status {
-  if (row.fault) return "fault";
-  if (row.maintenance) return "held";
-  if (row.phase === "fault") return "fault";
-  if (row.targetPower || row.phase === "moving") return "moving";
-  return row.overdue ? "unknown" : powerStatus(row.power);
 }
 
 /** Shortens "power on" to "on". */
