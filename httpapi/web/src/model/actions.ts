@@ -3,6 +3,7 @@
 
 import { count } from "./format";
 import type { Row } from "./row";
+import VERB_STATES from "./verbStates.json";
 
 /** A value that an action asks for. */
 export interface Input {
@@ -44,18 +45,15 @@ const power = (label: string, target: string, warning?: string): Action => ({
   warning,
 });
 
-const provision = (label: string, target: string, from: string[], warning?: string): Action => ({
+/** A Go test compares the states of each verb with node/fsm.go. */
+const provision = (label: string, target: keyof typeof VERB_STATES, warning?: string): Action => ({
   label,
   verb: "provision",
   target,
   rule: "node:set_provision_state",
-  from,
+  from: VERB_STATES[target],
   warning,
 });
-
-const HOLDS = ["deploy hold", "clean hold", "service hold"];
-const RESCUED = ["rescue", "rescue failed", "unrescue failed"];
-const WAITS = ["wait call-back", "rescue wait", "service wait"];
 
 /** The update of one firmware component, which is a job even for one node. */
 export const UPDATE_FIRMWARE: Action = {
@@ -84,11 +82,11 @@ export const MENUS: { label: string; shortcut: string; actions: Action[] }[] = [
     label: "Provision",
     shortcut: "v",
     actions: [
-      provision("Manage", "manage", ["enroll", "available", "clean failed", "inspect failed", "adopt failed"]),
-      provision("Inspect", "inspect", ["manageable", "inspect failed"], "Inspection may reboot the machine."),
-      { ...provision("Provide", "provide", ["manageable"], "Automated cleaning can erase all disks."), disks: true },
+      provision("Manage", "manage"),
+      provision("Inspect", "inspect", "Inspection may reboot the machine."),
+      { ...provision("Provide", "provide", "Automated cleaning can erase all disks."), disks: true },
       {
-        ...provision("Clean", "clean", ["manageable"], "The machine may reboot, and erased data cannot be recovered."),
+        ...provision("Clean", "clean", "The machine may reboot, and erased data cannot be recovered."),
         disks: true,
         form: "clean",
       },
@@ -104,28 +102,23 @@ export const MENUS: { label: string; shortcut: string; actions: Action[] }[] = [
         ],
       },
       {
-        ...provision("Deploy", "active", ["available", "deploy failed"], "This can overwrite the root disk."),
+        ...provision("Deploy", "active", "This can overwrite the root disk."),
         form: "deploy",
         disks: true,
       },
       {
-        ...provision("Rebuild", "rebuild", ["active", "deploy failed", "error"], "This can overwrite the root disk with the node's image."),
+        ...provision("Rebuild", "rebuild", "This can overwrite the root disk with the node's image."),
         disks: true,
       },
       {
-        ...provision("Rescue", "rescue", ["active", "service failed", ...RESCUED], "The machine reboots into the rescue system."),
+        ...provision("Rescue", "rescue", "The machine reboots into the rescue system."),
         inputs: [{ name: "rescue_password", label: "Rescue password", type: "password", required: true }],
       },
-      provision("Unrescue", "unrescue", RESCUED, "The machine reboots into its instance."),
-      provision("Unhold", "unhold", HOLDS),
-      provision("Abort", "abort", ["clean wait", "inspect wait", "service failed", ...WAITS, ...HOLDS], "The remaining steps are not run."),
+      provision("Unrescue", "unrescue", "The machine reboots into its instance."),
+      provision("Unhold", "unhold"),
+      provision("Abort", "abort", "The remaining steps are not run."),
       {
-        ...provision(
-          "Undeploy",
-          "deleted",
-          ["active", "error", "deploy failed", "service failed", ...WAITS, ...RESCUED],
-          "The instance is destroyed, and automated cleaning can erase all disks.",
-        ),
+        ...provision("Undeploy", "deleted", "The instance is destroyed, and automated cleaning can erase all disks."),
         disks: true,
       },
       {
