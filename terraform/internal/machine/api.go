@@ -13,6 +13,7 @@ import (
 	"github.com/google/uuid"
 
 	"ferrite/client"
+	"ferrite/client/retry"
 	"ferrite/internal/errcode"
 	"ferrite/internal/sched/ctxtime"
 )
@@ -46,20 +47,14 @@ func NewAPI(urls []string, journal *Journal, options ...client.Option) *API {
 // Retry repeats an idempotent call while that can help. It believes no answer from a conductor without a quorum,
 // which may not know of a new instance.
 func (a *API) Retry(ctx context.Context, call func() error) error {
-	began := time.Now()
-	for {
+	return retry.Loop{Pause: pause, Limit: patience}.Do(ctx, true, func() error {
 		stale := a.staleAnswers.Load()
 		err := call()
 		if a.staleAnswers.Load() != stale {
-			err = errStale
+			return errStale
 		}
-
-		retry := client.RetryOf(err)
-		canHelp := retry == errcode.Later || retry == errcode.IfIdempotent
-		if !canHelp || time.Since(began) > patience || !ctxtime.Sleep(ctx, pause) {
-			return err
-		}
-	}
+		return err
+	})
 }
 
 // poll repeats a step until it is done or fails. A step whose If-Match no longer holds is repeated too.

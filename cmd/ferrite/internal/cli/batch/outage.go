@@ -11,29 +11,14 @@ import (
 	"time"
 
 	"ferrite/client"
-	"ferrite/internal/sched/ctxtime"
-	"ferrite/node"
+	"ferrite/client/retry"
+	"ferrite/internal/errcode"
 )
 
 const (
 	outageLimit = 20 * time.Second // covers an election, a takeover and the old owner's last permit
 	outagePause = 250 * time.Millisecond
 )
-
-// outcomeOf says what became of a request that has met an outage.
-func outcomeOf(err error) node.Outcome {
-	answer, ok := errors.AsType[*client.Error](err)
-	switch {
-	case !ok || answer.Status != http.StatusServiceUnavailable:
-		return node.NotStated
-	case answer.Unknown:
-		return node.NotKnown
-	case answer.Unchanged:
-		return node.NotDone
-	default:
-		return node.NotStated
-	}
-}
 
 // outage repeats the requests of one command while the cluster replaces a lost conductor.
 type outage struct {
@@ -44,36 +29,26 @@ type outage struct {
 
 // Retry repeats a request that was not carried out. After an unknown outcome it repeats only an idempotent request.
 func (o *outage) Retry(ctx context.Context, idempotent bool, request func() error) error {
-	var first time.Time
-	var unknown error
-	for {
-		began := time.Now()
-		err := request()
-		switch status, outcome := client.Status(err), outcomeOf(err); {
-		case err == nil, o.waitsForRoom(err):
-			return err
-		case outcome == node.NotDone:
-		case outcome == node.NotKnown && idempotent:
-			unknown = err
-		case unknown != nil && status == http.StatusConflict: // the earlier try may hold the node's lock
-		case unknown != nil && status == 0:
-			return unknown
-		default:
-			return err
-		}
-		if unknown != nil { // a later "nothing was done" does not cover the earlier try
-			err = unknown
-		}
-		if first.IsZero() || time.Since(began) > 2*outageLimit { // a long wait can meet a second outage
-			first = time.Now()
-		}
-		if time.Since(first) > outageLimit || o.lasting.Load() {
-			o.lasting.Store(true)
-			return err
-		}
-		if !ctxtime.Sleep(ctx, outagePause) {
-			return err
-		}
+	return retry.Loop{Pause: outagePause, Limit: outageLimit, Advice: o.advice, GaveUp: &o.lasting}.Do(ctx, idempotent, request)
+}
+
+// advice is narrower than client.RetryOf: a busy node or an unreachable API fails at once. A power-off that waited for the end of
+// another operation would surprise its user.
+func (o *outage) advice(err error, afterUnknown bool) string {
+	answer, ok := errors.AsType[*client.Error](err)
+	switch {
+	case !ok, o.waitsForRoom(err):
+		return errcode.No
+	case answer.Status == http.StatusConflict && afterUnknown: // the earlier try may hold the node's lock
+		return errcode.Later
+	case answer.Status != http.StatusServiceUnavailable:
+		return errcode.No
+	case answer.Unknown:
+		return errcode.IfIdempotent
+	case answer.Unchanged:
+		return errcode.Later
+	default:
+		return errcode.No
 	}
 }
 

@@ -14,6 +14,7 @@ import (
 
 	"ferrite/client"
 	"ferrite/cmd/ferrite/internal/cli/cmdutil"
+	"ferrite/internal/errcode"
 	"ferrite/node"
 	"ferrite/persistence"
 )
@@ -35,15 +36,16 @@ func TestALastingOutageEndsTheCommand(t *testing.T) {
 
 func TestAnExplainedLossOfTheLeaderIsRetried(t *testing.T) {
 	err := cmdutil.Explain(&client.Error{Method: "GET", Status: 503, Unchanged: true, Text: "There is no leader."}, &cmdutil.API{})
-	assert.Equal(t, node.NotDone, outcomeOf(err))
+	assert.Equal(t, errcode.Later, new(outage).advice(err, false))
 }
 
 func TestTheOutcomeOfARequestDoesNotDependOnItsText(t *testing.T) {
-	for answer, want := range map[client.Error]node.Outcome{
-		{Status: 503, Text: "reworded", Unchanged: true}:       node.NotDone,
-		{Status: 503, Text: "nothing was done", Unknown: true}: node.NotKnown,
-		{Status: 503, Text: "a limit is reached"}:              node.NotStated,
+	for answer, want := range map[client.Error]string{
+		{Status: 503, Text: "reworded", Unchanged: true}:       errcode.Later,
+		{Status: 503, Text: "nothing was done", Unknown: true}: errcode.IfIdempotent,
+		{Status: 503, Text: "a limit is reached"}:              errcode.No,
+		{Status: 409, Text: "locked", ErrorCode: errcode.Busy}: errcode.No,
 	} {
-		assert.Equal(t, want, outcomeOf(&answer), answer.Text)
+		assert.Equal(t, want, new(outage).advice(&answer, false), answer.Text)
 	}
 }
