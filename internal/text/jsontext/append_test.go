@@ -22,6 +22,9 @@ func FuzzAppend(f *testing.F) {
 		if back != want {
 			t.Errorf("%q reads as %q, encoding/json's as %q", s, back, want)
 		}
+		if x, y := string(Append(nil, s)), string(AppendEscaped([]byte(`"`), s))+`"`; x != y {
+			t.Errorf("quoted %s, escaped %s", x, y)
+		}
 		if x, y := string(Append(nil, s)), string(Append(nil, []byte(s))); x != y {
 			t.Errorf("as string %s, as bytes %s", x, y)
 		}
