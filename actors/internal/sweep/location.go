@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"ferrite/bmc"
+	"ferrite/internal/netutil/netaddr"
 	"ferrite/node"
 )
 
@@ -52,13 +53,7 @@ func subnetOf(endpoint string) (string, netip.Addr) {
 }
 
 // subnetAt names the /24 or /64 of a valid address.
-func subnetAt(addr netip.Addr) string {
-	bits := 24
-	if addr.Is6() {
-		bits = 64
-	}
-	return netip.PrefixFrom(addr, bits).Masked().String()
-}
+func subnetAt(addr netip.Addr) string { return netaddr.Subnet(addr).String() }
 
 // locate puts the entry into the subnet that its record names. An entry with an unchanged host name stays in its resolved subnet.
 func (e *entry) locate(n *node.Node) {

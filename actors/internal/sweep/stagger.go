@@ -117,7 +117,7 @@ func (s *Sweep) lineName(n *node.Node) string {
 	if !addr.IsValid() {
 		return ""
 	}
-	return subnetAt(addr.Unmap())
+	return subnetAt(addr)
 }
 
 // size counts the lines, and the nodes in them.

@@ -6,6 +6,8 @@ package engine
 import (
 	"net/netip"
 	"time"
+
+	"ferrite/internal/netutil/netaddr"
 )
 
 // bucket is a token bucket for a subnet or a whole shard: one token per step, with a burst of one second's worth. It belongs to its
@@ -166,12 +168,8 @@ func (sh *shard) subnetLocked(a netip.Addr) *bucket {
 	if rate <= 0 {
 		return nil
 	}
-	bits := 24
-	if a.Is6() {
-		bits = 64
-	}
-	p, err := a.WithZone("").Prefix(bits)
-	if err != nil {
+	p := netaddr.Subnet(a)
+	if !p.IsValid() {
 		return nil
 	}
 	b := sh.nets[p]

@@ -13,6 +13,7 @@ import (
 	"golang.org/x/time/rate"
 
 	"ferrite/internal/host/openfiles"
+	"ferrite/internal/netutil/netaddr"
 )
 
 const (
@@ -146,11 +147,7 @@ func (c *Client) ration(ctx context.Context, a netip.Addr, prio priority) error 
 }
 
 func (e *Engine) subnetBudget(a netip.Addr) *budget {
-	bits := 24
-	if a.Is6() {
-		bits = 64
-	}
-	prefix, _ := a.Prefix(bits) // the length fits the address
+	prefix := netaddr.Subnet(a)
 
 	e.mu.Lock()
 	defer e.mu.Unlock()

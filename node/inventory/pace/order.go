@@ -7,6 +7,8 @@ import (
 	"cmp"
 	"net/netip"
 	"slices"
+
+	"ferrite/internal/netutil/netaddr"
 )
 
 // Machine is what the order of the nodes depends on.
@@ -28,12 +30,7 @@ func SubnetOf(powerInterface, host string) string {
 	if err != nil {
 		return ""
 	}
-	addr = addr.Unmap()
-	bits := 24
-	if addr.Is6() {
-		bits = 64
-	}
-	return netip.PrefixFrom(addr, bits).Masked().String()
+	return netaddr.Subnet(addr).String()
 }
 
 // Arrange returns the nodes in the order in which they start, and the window for them. Those that hold their places long go

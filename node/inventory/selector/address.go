@@ -8,6 +8,8 @@ import (
 	"net/netip"
 	"regexp"
 	"strings"
+
+	"ferrite/internal/netutil/netaddr"
 )
 
 // spelling makes the different ways to write one address equal.
@@ -18,8 +20,8 @@ type spelling struct {
 
 var spellings = map[Kind]*spelling{
 	MAC:  {macOfTerm, func(mac string) string { return strings.ReplaceAll(mac, ":", "") }},
-	IP:   {ipOfTerm, hostOf},
-	Host: {hostOfTerm, hostOf},
+	IP:   {ipOfTerm, netaddr.Host},
+	Host: {hostOfTerm, netaddr.Host},
 }
 
 var (
@@ -60,7 +62,7 @@ func hostOfTerm(value string) (string, error) {
 	if network, err := netip.ParsePrefix(value); err == nil && network == network.Masked() {
 		return network.String(), nil
 	}
-	host := hostOf(value)
+	host := netaddr.Host(value)
 	if _, err := netip.ParseAddr(host); host == "" || err != nil && onlyNumbers.MatchString(host) {
 		return "", errors.New("wanted a host name, a URL, an IP address without leading zeros, or a network like 192.0.2.0/24")
 	}
@@ -75,26 +77,3 @@ func inNetwork(network, host string) bool {
 	ip, err := netip.ParseAddr(host)
 	return err == nil && prefix.Contains(ip)
 }
-
-// hostOf returns the host of an address or URL in one spelling, without a port or a prefix length.
-func hostOf(address string) string {
-	host := strings.ToLower(strings.TrimSpace(address))
-	if _, rest, isURL := strings.Cut(host, "://"); isURL {
-		host = rest
-	}
-	host, _, _ = strings.Cut(host, "/")
-	if rest, bracketed := strings.CutPrefix(host, "["); bracketed {
-		host, _, _ = strings.Cut(rest, "]")
-	} else if name, port, _ := strings.Cut(host, ":"); onlyDigits(port) {
-		host = name
-	}
-	if !strings.Contains(host, ":") { // IPv4 has one spelling
-		return strings.TrimSuffix(host, ".")
-	}
-	if ip, err := netip.ParseAddr(host); err == nil {
-		return ip.Unmap().WithZone("").String()
-	}
-	return host
-}
-
-func onlyDigits(text string) bool { return text != "" && strings.Trim(text, "0123456789") == "" }

@@ -5,11 +5,10 @@ package batch
 
 import (
 	"context"
-	"net"
-	"net/url"
 	"sync"
 
 	"ferrite/client"
+	"ferrite/internal/netutil/netaddr"
 	"ferrite/internal/sched/workers"
 	"ferrite/node"
 	"ferrite/node/inventory/pace"
@@ -65,19 +64,8 @@ func (m *Runner) readMachines(ctx context.Context) map[string]pace.Machine {
 			}
 			return ""
 		}
-		machine := pace.Machine{Subnet: pace.SubnetOf(text("power_interface"), hostOf(text("bmc"))), Silent: text("fault") == node.FaultPower}
+		machine := pace.Machine{Subnet: pace.SubnetOf(text("power_interface"), netaddr.Host(text("bmc"))), Silent: text("fault") == node.FaultPower}
 		machines[uuid], machines[text("name")] = machine, machine
 	}
 	return machines
-}
-
-// hostOf takes the address of a BMC, which may be a URL or have a port.
-func hostOf(address string) string {
-	if u, err := url.Parse(address); err == nil && u.Host != "" {
-		return u.Hostname()
-	}
-	if host, _, err := net.SplitHostPort(address); err == nil {
-		return host
-	}
-	return address
 }

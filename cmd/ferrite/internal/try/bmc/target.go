@@ -33,7 +33,7 @@ type target struct {
 }
 
 func (t *target) parse() (err error) {
-	t.host, err = hostOf(t.address)
+	t.host, err = parseHost(t.address)
 	if err != nil {
 		return err
 	}
@@ -75,8 +75,8 @@ func (t *target) parse() (err error) {
 	return nil
 }
 
-// hostOf returns the host of an address, which may be a URL.
-func hostOf(address string) (string, error) {
+// parseHost checks the argument ADDRESS, which may be a URL, and returns its host as it was typed.
+func parseHost(address string) (string, error) {
 	if _, err := netip.ParseAddr(address); err == nil {
 		return address, nil
 	}

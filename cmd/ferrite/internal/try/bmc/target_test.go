@@ -16,7 +16,7 @@ func TestTheEnrollCommandIsForTheFirstProtocolThatWorks(t *testing.T) {
 	k := target{address: "https://[::1]:8443", port: "6230", user: "o'brien", passwordFile: "pw"}
 	k.settings = map[string]string{"redfish_verify_ca": "false", "ipmi_hex_kg_key": "0a0b"}
 	var err error
-	k.host, err = hostOf(k.address)
+	k.host, err = parseHost(k.address)
 	require.NoError(t, err)
 	command := func(redfish, ipmi bool) string {
 		return k.enrollCommand([]bmccheck.Protocol{{Driver: "redfish", Usable: redfish}, {Driver: "ipmi", Usable: ipmi}})
