@@ -59,6 +59,18 @@ func TestNodeSetChangesTheLogin(t *testing.T) {
 	assert.Regexp(t, "^0\nmanageable: m\n", transcript("node provision manage m --wait"))
 }
 
+func TestNodeSetSaysThatItHasStoredARefusedLogin(t *testing.T) {
+	fleet := simtest.Fleet(t, func(c *sim.Config) { c.BMCs = 1 })
+	bmc := fleet.Addr(0)
+	conductorWithNodes(t, 0)
+	t.Chdir(t.TempDir())
+	require.NoError(t, os.WriteFile("pw", []byte("another typo\n"), 0o600))
+	transcript(fmt.Sprintf("node enroll m --bmc %s --set bmc_port=%d --bmc-user admin --set bmc_password=password --wait", bmc.Addr(), bmc.Port()))
+	transcript("node maintenance on m --reason board")
+	fleet.BMC(0).SetPassword("by hand")
+	assert.Regexp(t, "(?s)^0\n.*m: The BMC has refused the new login, which is stored", transcript("node set m --bmc-password-file pw"))
+}
+
 func TestNodeSetGivesAMixedRackOneLogin(t *testing.T) {
 	api, _ := conductorWithNodes(t, 1)
 	succeeds(t, "node enroll ipmi --bmc 127.0.0.1 --bmc-user root --set bmc_password=x")
