@@ -15,7 +15,7 @@ import (
 	"testing"
 )
 
-// machines is as much of the API as commands about BMCs need. n9 is not there, n8's BMC is silent.
+// machines is as much of the API as commands about BMCs need. n9 is not there, n8's BMC is silent, and n7's reading never ends.
 type machines struct {
 	mu    sync.Mutex // guards asked
 	asked []string
@@ -55,6 +55,8 @@ func (m *machines) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 		fail(http.StatusNotFound, "Node n9 could not be found.")
 	case strings.Contains(path, "/n8/"):
 		fail(http.StatusInternalServerError, "IPMI call failed: no answer")
+	case strings.Contains(path, "/n7/"):
+		<-r.Context().Done()
 	case strings.HasSuffix(path, "/sensors"):
 		_, _ = io.WriteString(w, someSensors)
 	case strings.HasSuffix(path, "/events") && r.Method == http.MethodGet:
@@ -107,6 +109,14 @@ func TestNodeSensors(t *testing.T) {
 	}
 	if code, out, _ = ferrite("node", "sensors", "n9"); code != 1 || out != "" {
 		t.Errorf("%d %q: wanted nothing but the error", code, out)
+	}
+}
+
+func TestAReadingThatOutlastsItsTimeoutSaysSo(t *testing.T) {
+	newMachines(t)
+	code, _, errOut := ferrite("node", "sensors", "n7", "--timeout", "50ms")
+	if want := "no answer within 50ms; repeat the command with a longer --timeout"; code != 1 || !strings.Contains(errOut, want) {
+		t.Errorf("%d %s\nwanted %s", code, errOut, want)
 	}
 }
 

@@ -6,6 +6,7 @@ package batch
 import (
 	"context"
 	"encoding/json"
+	"errors"
 	"fmt"
 	"io"
 	"slices"
@@ -108,6 +109,9 @@ func (m *Runner) gather(c *cobra.Command, what string, names []string, read func
 		meter.begin()
 		_, errs[i] = m.one(c.Context(), name, func(ctx context.Context, name string) (_ string, err error) {
 			all[i], missing[i], err = read(ctx, name)
+			if err != nil && errors.Is(ctx.Err(), context.DeadlineExceeded) {
+				err = fmt.Errorf("no answer within %s; repeat the command with a longer --timeout", m.timeout)
+			}
 			return "", err
 		})
 		if errs[i] != nil {
