@@ -5,8 +5,10 @@ package node
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"net/http"
+	"net/url"
 	"strings"
 	"time"
 
@@ -52,15 +54,21 @@ func (e *enrollment) bring(ctx context.Context, api *client.Client, m *enroll.Ma
 	}
 }
 
-// whileUnavailable repeats a call that gets 503, up to enrollTries times in all.
+// whileUnavailable repeats a call that meets a lost or overloaded conductor, up to enrollTries times in all.
 func whileUnavailable[T any](ctx context.Context, call func() (T, error)) (T, error) {
 	for try := 1; ; try++ {
 		result, err := call()
-		mayRepeat := try < enrollTries && client.Status(err) == http.StatusServiceUnavailable
+		mayRepeat := try < enrollTries && isUnavailable(err)
 		if !mayRepeat || !ctxtime.Sleep(ctx, time.Second) {
 			return result, err
 		}
 	}
+}
+
+func isUnavailable(err error) bool {
+	_, unanswered := errors.AsType[*url.Error](err)
+	status := client.Status(err)
+	return unanswered || status == http.StatusServiceUnavailable || status == http.StatusRequestTimeout
 }
 
 func (e *enrollment) send(ctx context.Context, api *client.Client, a wire.Arrival) (found wire.Arrived, _ error) {
