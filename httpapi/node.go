@@ -32,7 +32,7 @@ func nodeRoutes() []route {
 		method: get, path: "/nodes/{node}/{field}", rule: policy.Must("node:get"), handle: strict(showNodeField),
 		doc: openapi.OK("Show one field of a node", item),
 	}, {
-		method: patch, path: "/nodes/{node}", rule: policy.Must("node:get"), handle: strict(patchNode), noHost: http.StatusBadRequest, // authorizePatch checks each field
+		method: patch, path: "/nodes/{node}", rule: policy.Must("node:get"), handle: strict(patchNode), noHost: http.StatusBadRequest, // ops.AuthorizePatch checks each field
 		doc: openapi.Call("Update node", http.StatusOK, openapi.Lazy(wire.Nodes.PatchSchema), item, "reset_interfaces"),
 	}, {
 		method: del, path: "/nodes/{node}", rule: policy.Must("node:delete"), handle: strict(deleteNode), noHost: http.StatusBadRequest,
