@@ -23,7 +23,7 @@ type Failure struct {
 	Status       int    // of the refusal; 0 = the request was accepted
 }
 
-// Advice returns the next step for up to 100 nodes, by the names or UUIDs given (GET /v1/x/advice, since Ferrite 0.6.0). It leaves out
+// Advice returns the next step for up to 100 nodes, by the names or UUIDs given (GET /v1/x/advice). It leaves out
 // the nodes for which there is none.
 func (c *Client) Advice(ctx context.Context, after Failure, nodes ...string) (map[string]Advice, error) {
 	query := url.Values{"node": nodes}

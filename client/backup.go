@@ -65,7 +65,7 @@ type KeyStatus struct {
 	KeyFile  string `json:"key_file"`  // where the conductor keeps its key
 	NextStep string `json:"next_step"` // what the operator has to do
 
-	// KeyPlaces has, by fingerprint, the file on the conductor's host that holds each key now; nil = up to 0.5.0.
+	// KeyPlaces has, by fingerprint, the file on the conductor's host that holds each key now.
 	KeyPlaces map[string]string `json:"key_places,omitzero"`
 
 	// In a cluster only:

@@ -131,7 +131,7 @@ func (c *Client) ResetBMC(ctx context.Context, ident string, cold bool) error {
 }
 
 // SetBMCPassword has the password of a node's BMC changed to one of 8 to 16 printable ASCII characters. key is a label for what that was
-// made from. It returns once the request has been accepted, and may be repeated. A service before 0.9.0 answers 404.
+// made from. It returns once the request has been accepted, and may be repeated.
 func (c *Client) SetBMCPassword(ctx context.Context, ident, password, key string) error {
 	return c.call(ctx, http.MethodPut, extensionPath(ident, "bmc-password"), map[string]any{"password": password, "key": key}, nil)
 }

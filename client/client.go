@@ -166,7 +166,7 @@ func (c *Client) IfMatch(etag string) *Client {
 }
 
 // InBatch returns a client whose requests say that they go to many nodes. Setting maintenance then keeps earlier reasons, and ending
-// it gives status 409 if the machine may be in use. Ironic and a service before 0.6.0 ignore that.
+// it gives status 409 if the machine may be in use. Ironic ignores that.
 func (c *Client) InBatch() *Client {
 	many := *c
 	many.batch = true
@@ -181,7 +181,7 @@ func (c *Client) PartOf(requestID string) *Client {
 }
 
 // SelectedBy returns a client whose requests say by which field terms of a selector their nodes were found. With a term like
-// maintenance_reason=DIMM, ending a maintenance ends only that reason. Ironic and a service before 0.8.0 end all.
+// maintenance_reason=DIMM, ending a maintenance ends only that reason. Ironic ends all.
 // From 0.9.0 on, the same holds for a term of the field fault.
 func (c *Client) SelectedBy(terms string) *Client {
 	selecting := *c

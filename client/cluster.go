@@ -40,11 +40,11 @@ type Cluster struct {
 	Formats struct {
 		New           bool     `json:"new"`             // the data has large values outside its records, so older versions cannot read it
 		RecordsToMove int      `json:"records_to_move"` // that still hold large values
-		HeldUpBy      []string `json:"held_up_by"`      // the conductors that prevent the switch
+		HeldUpBy      []string `json:"held_up_by"`      // empty: ClusterVersion names them
 	} `json:"formats"`
 	Raw json.RawMessage `json:"-"` // the raw response
 
-	Version *ClusterVersion `json:"cluster_version,omitempty"` // nil = the conductor is still starting, or runs a release before 0.5.0
+	Version *ClusterVersion `json:"cluster_version,omitempty"` // nil = the conductor is still starting
 }
 
 // ClusterVersion says what all conductors understand. It rises after an upgrade, and then keeps older releases out.

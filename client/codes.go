@@ -43,7 +43,7 @@ func RetryOf(err error) string {
 	return errcode.RetryOf(code)
 }
 
-// generalCode classifies an answer without a code: that of a proxy, of Ironic, or of a release up to 0.6.0.
+// generalCode classifies an answer without a code: that of a proxy or of Ironic.
 func (e *Error) generalCode() string {
 	switch {
 	case e.Unknown:

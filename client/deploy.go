@@ -70,12 +70,12 @@ type Deployment struct {
 
 	Configdrive any `json:"configdrive,omitempty"` // the whole drive, as in a provision request: a URL, a packed image or an object
 
-	// Fresh makes Rebuild keep neither the instance's config drive nor its network. A conductor before 0.8.0 answers 400.
+	// Fresh makes Rebuild keep neither the instance's config drive nor its network.
 	Fresh bool `json:"fresh,omitempty"`
 
 	Installer *Installer `json:"installer,omitempty"` // replaces Image; Hostname and IP then fill its placeholders
 
-	// These carry IP, or else the node's own address, or else DHCP. They end with the instance. A conductor before 0.4.0 answers 400.
+	// These carry IP, or else the node's own address, or else DHCP. They end with the instance.
 	Bond     string `json:"bond,omitempty"`      // MAC addresses or inspected names of network cards, a port group, or "all" for all ports
 	BondMode string `json:"bond_mode,omitempty"` // like 802.3ad; "" = that of the port group, or active-backup
 	VLAN     int    `json:"vlan,omitempty"`      // 0 = that of the node, if it has one
@@ -120,7 +120,7 @@ func (c *Client) Rebuild(ctx context.Context, ident string, d Deployment) (*Depl
 }
 
 // CheckDeployment is a dry run of Deploy for the time when the node is free. replaces is "", or the UUID of another node
-// whose address will be free by then. A conductor before 0.8.0 answers with the code unknown_route.
+// whose address will be free by then.
 func (c *Client) CheckDeployment(ctx context.Context, ident, replaces string, d Deployment) (*Deployed, error) {
 	return c.install(ctx, extensionPath(ident, "check/deploy")+"?replaces="+url.QueryEscape(replaces), d)
 }

@@ -46,7 +46,7 @@ type Blocks struct {
 // SignInRules identifies the oidc.roles_file of one conductor.
 type SignInRules struct {
 	Conductor string  `json:"conductor"`
-	Digest    *string `json:"digest"` // "" = the file cannot be used; nil = the conductor has no issuer, or is of release 0.4.0
+	Digest    *string `json:"digest"` // "" = the file cannot be used; nil = the conductor has no issuer
 }
 
 const blocksPath = "/v1/x/blocks"

@@ -27,7 +27,7 @@ type Plan struct {
 
 	// Notices has what else the conductor knows of the nodes. Warnings has their sentences too.
 	Notices []PlanNotice `json:"notices,omitempty"`
-	// Text is the plan for people. A conductor before 0.6.0 sends none.
+	// Text is the plan for people.
 	Text *PlanText `json:"text,omitempty"`
 }
 

@@ -121,8 +121,7 @@ func (c *Client) SetMaintenance(ctx context.Context, ident, reason string) error
 	return c.call(ctx, http.MethodPut, nodePath(ident, "maintenance"), map[string]any{"reason": reason}, nil)
 }
 
-// Suspect puts a node into maintenance, unless it is already, and has its flows refused until that ends: its machine may be in use. A
-// service before 0.5.0 answers 404.
+// Suspect puts a node into maintenance, unless it is already, and has its flows refused until that ends: its machine may be in use.
 func (c *Client) Suspect(ctx context.Context, ident, reason string) error {
 	return c.call(ctx, http.MethodPut, extensionPath(ident, "suspicion"), map[string]any{"reason": reason}, nil)
 }
@@ -144,7 +143,7 @@ func (c *Client) UnsetMaintenance(ctx context.Context, ident string) error {
 
 // EndMaintenanceReason ends one reason for a node's maintenance. The maintenance ends with its last cause.
 // The answer is 409, with the code unknown_reason, if the node is in maintenance only for other causes.
-// With evenIfInUse, "may be in use" ends too. A service before 0.9.0 answers 404.
+// With evenIfInUse, "may be in use" ends too.
 func (c *Client) EndMaintenanceReason(ctx context.Context, ident, reason string, evenIfInUse bool) error {
 	body := map[string]any{"reason": reason, "even_if_in_use": evenIfInUse}
 	return c.call(ctx, http.MethodPost, extensionPath(ident, "maintenance")+"/end", body, nil)

@@ -84,9 +84,8 @@ func (s *Server) has(f clusterversion.Feature) bool {
 
 // FormatStatus says how far the cluster has come with the formats that have large values (L1).
 type FormatStatus struct {
-	New           bool     `json:"new"`                  // they are in use, so older versions cannot read the data
-	RecordsToMove int      `json:"records_to_move"`      // that still hold large values
-	HeldUpBy      []string `json:"held_up_by,omitempty"` // only releases up to 0.5.0 have named conductors here
+	New           bool `json:"new"`             // they are in use, so older versions cannot read the data
+	RecordsToMove int  `json:"records_to_move"` // that still hold large values
 }
 
 // ClusterMember is one conductor.

@@ -94,7 +94,6 @@ func attachMedia(r *request) error {
 		_, unsupported := r.nodeWith("attach_virtual_media", hasMedia)
 		return cmp.Or(unsupported, err) // correcting the body would not help such a node
 	}
-	m.Claims = true
 	return r.changed(m)
 }
 

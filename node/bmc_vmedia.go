@@ -32,7 +32,6 @@ type (
 	// AttachMedia is POST vmedia. The reply (nil) comes once the intent is committed; a failure goes to last_error.
 	AttachMedia struct {
 		Device, URL string
-		Claims      bool `json:",omitzero"` // without it, an owner that runs 0.7.0 does not write ClaimedMediaKey
 	}
 	// DetachMedia is DELETE vmedia, answered like AttachMedia. No devices means all.
 	DetachMedia struct{ Devices []string }

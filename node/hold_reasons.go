@@ -8,7 +8,7 @@ import "slices"
 // Reasons are the holds that a request names, or by which it has selected its node. It ends no other hold (G3).
 type Reasons struct {
 	Texts []string // parts of maintenance_reason, in their stored form; none = the request ends nothing
-	Fault string   `json:",omitzero"` // if set, it counts instead of Texts, which are then for a conductor of 0.8.0
+	Fault string   `json:",omitzero"` // if set, it counts instead of Texts
 
 	Restore bool `json:",omitzero"` // the request frees the node from the hold of a restore, if its machine is off
 }
@@ -32,14 +32,10 @@ func (n *Node) ReasonNamed(text string) *Reasons {
 
 // ReasonOfFault returns the hold that gives the node its fault, if it has one.
 func (n *Node) ReasonOfFault() *Reasons {
-	holds := n.Holds()
-	if len(holds) == 0 || n.Fault == "" {
+	if len(n.Holds()) == 0 {
 		return &Reasons{}
 	}
-
-	only := n.ReasonNamed(holds[0].Reason)
-	only.Fault = n.Fault
-	return only
+	return &Reasons{Fault: n.Fault}
 }
 
 // HoldsAfter returns the holds that outlast a request to end the maintenance.

@@ -86,7 +86,7 @@ type (
 		Changed         []string
 		Removed         []string // those of Changed that a "remove" operation took away (defaults, name)
 		ResetInterfaces bool
-		SwitchesDriver  bool   // interfaces and login follow a new driver; 0.5.0 takes it for a patch that names them
+		SwitchesDriver  bool   // interfaces and login follow a new driver
 		Veto            string // why the owner refuses it although the rules allow it, "" = it does not
 		VetoKind        Kind   // of Veto, "" = Invalid
 

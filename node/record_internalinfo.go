@@ -9,7 +9,7 @@ import (
 	"reflect"
 )
 
-// The guard, the installation and the clean-up were released as keys of driver_internal_info. Clients and release 0.4.0 know them only in
+// The guard, the installation and the clean-up were released as keys of driver_internal_info. Clients know them only in
 // that form, so each edge converts with the functions of this file (ADR 70). record_internalkeys.go has the form of each value.
 
 // The keys that stand for typed fields. Node.DriverInternalInfo never has them.

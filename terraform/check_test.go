@@ -11,7 +11,6 @@ import (
 	"os"
 	"path/filepath"
 	"strings"
-	"sync/atomic"
 	"testing"
 
 	"github.com/stretchr/testify/assert"
@@ -164,35 +163,6 @@ func outdatedPlan(t *testing.T, d *demo) {
 	require.NoError(t, d.api.DeleteImage(t.Context(), "brief"))
 
 	assert.Contains(t, f.run(1, "apply", "plan"), "unknown_image")
-	assert.Equal(t, before, d.machine(t, "r01n02", ""))
-	f.write(web)
-	f.destroy()
-}
-
-// oldConductor lacks the route for checks, like a conductor of 0.7.0.
-func oldConductor(t *testing.T, d *demo) {
-	var isOld atomic.Bool
-	api := d.proxy(t, func(r *http.Request) bool {
-		if isOld.Load() && isCheck(r) {
-			r.URL.Path += "-unknown"
-		}
-		return false
-	})
-	f := newFolder(t, api, web)
-	isOld.Store(true)
-	assert.Contains(t, oneLine(f.run(0, "plan")), "upgrade the cluster", "a creation erases nothing, so it only warns")
-	isOld.Store(false)
-	f.apply()
-	before := d.machine(t, "r01n02", "")
-
-	f.write(with(`hostname = "new"`))
-	f.run(0, "plan", "-out=plan")
-	isOld.Store(true)
-	assert.Contains(t, oneLine(f.run(1, "apply", "plan")), "upgrade the cluster")
-	assert.Contains(t, oneLine(f.run(1, "plan")), "upgrade the cluster")
-	f.write(with("rebuild = true", `root_disk = "nothing"`)) // 0.7.0 refuses any rebuild
-	assert.Contains(t, oneLine(f.run(1, "plan")), "upgrade the cluster")
-
 	assert.Equal(t, before, d.machine(t, "r01n02", ""))
 	f.write(web)
 	f.destroy()

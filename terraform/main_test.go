@@ -39,7 +39,6 @@ func TestOpenTofu(t *testing.T) {
 		{"refused rebuild", refusedRebuild},
 		{"refused image", refusedImage},
 		{"outdated plan", outdatedPlan},
-		{"old conductor", oldConductor},
 		{"tainted", tainted},
 		{"refused release", refusedRelease},
 		{"only available", onlyAvailable},

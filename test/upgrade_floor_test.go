@@ -47,28 +47,24 @@ func TestUpgradeOneByOneFromVersion6(t *testing.T) { // L1
 	finish()
 }
 
-// The command line of each release reads, changes and backs up a cluster of the newest version that has a node in the typed form.
-func TestUpgradeKeepsTheCommandsOfEveryRelease(t *testing.T) { // L1
-	releaseBinary(t, latest) // without the releases, nothing needs to start
+// The command line of the previous release reads, changes, backs up and restores a cluster of the newest version that has a node in the typed form.
+func TestUpgradeKeepsTheCommandsOfThePreviousRelease(t *testing.T) { // L1
+	bin := releaseBinary(t, latest)
 	s := openInPlace(t, filepath.Join(releasedData(t, "0.7.0"), "folder"))
 	must(t, "The cluster version is now 8", "cluster", "raise-version", "--yes", "--api", s.api)
 	s.expect(http.StatusCreated, "POST", "/v1/nodes", map[string]any{"name": "n", "driver": "fake-hardware"})
 	must(t, "", "node", "power", "off", "n", "--wait", "--api", s.api) // its idempotency key is a new kind of record
 
-	for _, release := range []string{"0.1.0", "0.2.0", "0.3.0", "0.4.0", "0.5.0", "0.6.0", "0.7.0", "0.8.0", "0.9.0"} {
-		t.Run(release, func(t *testing.T) {
-			bin := releaseBinary(t, release)
-			mustAs(t, bin, "guarded", "node", "list", "--api", s.api)
-			mustAs(t, bin, "c1", "cluster", "members", "--api", s.api)
-			mustAs(t, bin, "", "node", "maintenance", "on", "n", "--reason", release, "--api", s.api)
-			require.Equal(t, release, s.node("n")["maintenance_reason"])
-			if release < "0.3.0" {
-				return // its command cannot verify a backup with large values
-			}
+	mustAs(t, bin, "guarded", "node", "list", "--api", s.api)
+	mustAs(t, bin, "c1", "cluster", "members", "--api", s.api)
+	mustAs(t, bin, "", "node", "maintenance", "on", "n", "--reason", latest, "--api", s.api)
+	require.Equal(t, latest, s.node("n")["maintenance_reason"])
 
-			backup := filepath.Join(t.TempDir(), "ferrite.backup")
-			mustAs(t, bin, "", "backup", backup, "--api", s.api)
-			must(t, "is in order", "verify", backup)
-		})
-	}
+	backup := filepath.Join(t.TempDir(), "ferrite.backup")
+	mustAs(t, bin, "", "backup", backup, "--api", s.api)
+	must(t, "is in order", "verify", backup)
+
+	restored := filepath.Join(t.TempDir(), "restored")
+	mustAs(t, bin, "", "restore", backup, "--data-dir", restored, "--cluster-key-file", filepath.Join(s.dir, "cluster.key"), "--name", "c1")
+	mustAs(t, bin, "is in order", "verify", restored)
 }

@@ -120,7 +120,7 @@ type member struct {
 	MaxTeardowns int  `json:",omitzero"` // its max_teardowns_per_hour, or config.Auto
 	Installers   bool `json:",omitzero"` // it serves installers, and continues their flows
 	ChecksHealth bool `json:",omitzero"` // of its machines
-	NoLocalUsers bool `json:",omitzero"` // its auth_strategy is not http_basic; release 0.5.0 does not say
+	NoLocalUsers bool `json:",omitzero"` // its auth_strategy is not http_basic
 
 	// PolicyDigest stands for the policy files that it obeys; "" = its release ignores them.
 	PolicyDigest string `json:",omitzero"`

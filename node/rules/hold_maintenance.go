@@ -8,7 +8,6 @@ import (
 
 	"ferrite/internal/errcode"
 	"ferrite/node"
-	"ferrite/node/gate"
 )
 
 // onSetMaintenance handles PUT and DELETE /maintenance: one commit, no intent (S8).
@@ -34,7 +33,7 @@ func (s *step) onSetMaintenance(m node.SetMaintenance) (node.Decision, error) {
 // any maintenance before it deploys.
 func (s *step) keepSuspicion(m node.Msg) error {
 	n := s.old
-	if s.inBatch() {
+	if s.env.Meta.Batch {
 		return n.RefusesInBatch(m)
 	}
 	if n.HeldByRestore() {
@@ -57,12 +56,9 @@ func (s *step) runsUnexplained() bool {
 	return seenRunning && !cameRunning && slices.Contains(withoutInstance, n.ProvisionState)
 }
 
-// inBatch reports whether the step's request goes to many nodes (G3). A job that 0.5.0 runs shows only by its ticket.
-func (s *step) inBatch() bool { return s.env.Meta.Batch || s.origin() == gate.Job }
-
 func (s *step) holdForPerson(m node.SetMaintenance) {
 	s.expectRepair()
-	if s.inBatch() {
+	if s.env.Meta.Batch {
 		s.n.AddHold(node.Hold{Kind: node.HoldBatch, Reason: m.Reason, Author: m.Author})
 		return
 	}
@@ -77,8 +73,8 @@ func (s *step) holdBesideOwn() {
 	}
 }
 
-// protect adds a hold that keeps a machine from harm. It replaces a power failure, because that fault tells clients and
-// conductors of 0.5.0 that the whole maintenance ends when the BMC answers.
+// protect adds a hold that keeps a machine from harm. It replaces a power failure, because that fault tells clients
+// that the whole maintenance ends when the BMC answers.
 func (s *step) protect(h node.Hold) {
 	s.n.EndHolds(node.HoldPower)
 	s.n.AddHold(h)

@@ -39,7 +39,7 @@ func TestABatchLeavesMayBeInUseAlone(t *testing.T) { // G3
 	}
 	for _, m := range []node.Msg{node.SetMaintenance{}, patch} {
 		ends(r.env, m)
-		for _, meta := range []node.Meta{{Batch: true}, {Ticket: node.Ticket{ID: "job", Rev: 1}}} {
+		for _, meta := range []node.Meta{{Batch: true}, {Batch: true, Ticket: node.Ticket{ID: "job", Rev: 1}}} {
 			env := r.env
 			env.Meta = meta
 			_, err := Step(env, r.n, m)

@@ -184,7 +184,7 @@ func (r *Replica) Stats() persistence.Stats {
 	}
 }
 
-// Backup implements Store. Unlike a snapshot, a backup has all nodes in the released form, and no receipts.
+// Backup implements Store. Unlike a snapshot, a backup has no receipts.
 func (r *Replica) Backup(w io.Writer) (node.Rev, error) { return r.MarkedBackup(w, 0) }
 
 // MarkedBackup is Backup with the marks that a restored folder gets.
@@ -204,7 +204,7 @@ func (r *Replica) MarkedBackup(w io.Writer, marks datadir.Marks) (node.Rev, erro
 			info.Keys = append(info.Keys, key)
 		}
 	}
-	return writeBackup(w, v, info, writeReleased)
+	return writeBackup(w, v, info, writeWithoutReceipts)
 }
 
 // BackupInfo returns the header of a backup or snapshot.

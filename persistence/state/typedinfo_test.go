@@ -128,12 +128,12 @@ func readCopy(t *testing.T, data []byte) storage.View {
 	return store.View()
 }
 
-func TestABackupHasTheReleasedFormAndASnapshotTheStoredOne(t *testing.T) { // L1, S17
+func TestABackupAndASnapshotHaveTheStoredForm(t *testing.T) { // L1, S17
 	for _, instanceInfo := range []map[string]any{nil, {"configdrive": goldenDrive}} {
 		r := newStepsRig(t)
 		r.setVersion(clusterversion.V3)
 		r.writeTypedNode(instanceInfo)
-		requireForm(t, readCopy(t, copied(t, r.follower)), false)
+		requireForm(t, readCopy(t, copied(t, r.follower)), true)
 
 		var snapshot bytes.Buffer
 		_, err := WriteBackup(&snapshot, r.follower.store.View(), r.follower.BackupInfo())

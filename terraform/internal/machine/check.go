@@ -25,9 +25,6 @@ var ErrUnread = errcode.Mark(errcode.InvalidRequest,
 var ErrUnknown = errcode.Mark(errcode.InvalidRequest, errors.New("some arguments become known only after the old machine is erased: "+
 	"apply their sources first with -target, or set rebuild = true"))
 
-var errOldConductor = errcode.Mark(errcode.UnknownRoute,
-	errors.New("a conductor before 0.8.0 cannot check a deployment: upgrade the cluster"))
-
 // InconclusiveError is a check that says nothing about the arguments, for example for lack of a right.
 type InconclusiveError struct{ Cause error }
 
@@ -148,17 +145,11 @@ func (a *API) checkName(ctx context.Context, name string, old *Instance) error {
 func (a *API) checkOn(ctx context.Context, uuid string, d client.Deployment, old *Instance) error {
 	c := a.Client.PartOf(a.requestID)
 	answer, err := ask(ctx, a, func() (*client.Deployed, error) { return c.CheckDeployment(ctx, uuid, old.Node.UUID, d) })
-	isOld, erases := client.CodeOf(err) == errcode.UnknownRoute, old.Node.UUID != ""
-	switch {
-	case isOld && erases:
-		return errOldConductor
-	case isOld:
-		return InconclusiveError{errOldConductor}
-	case err == nil && answer.ImageUnread && erases:
+	erases := old.Node.UUID != ""
+	if err == nil && answer.ImageUnread && erases {
 		return ErrUnread
-	default:
-		return err
 	}
+	return err
 }
 
 func blamesArguments(err error) bool {

@@ -41,9 +41,6 @@ func (a *API) CheckRebuild(ctx context.Context, i *Instance, r Reinstallation) (
 	}
 
 	disk, err := a.rehearseRebuild(ctx, i, &r)
-	if isRefusal(err) && errors.Is(a.checkOn(ctx, i.Node.UUID, client.Deployment{}, i), errOldConductor) {
-		return "", errOldConductor // its own refusal only names an unknown field
-	}
 	return disk, verdict(err)
 }
 

@@ -1,7 +1,7 @@
 // Copyright 2026 The Ferrite Authors
 // SPDX-License-Identifier: Apache-2.0
 
-import type { Plan, PlanGroup } from "../api/types";
+import type { PlanGroup } from "../api/types";
 import { clipped, size } from "../model/format";
 import type { Forecast } from "./forecast";
 import { Obstacles } from "./Obstacles";
@@ -50,16 +50,14 @@ function Group({ group, sentence, caveat }: { group: PlanGroup; sentence?: strin
   );
 }
 
-const UNWORDED: NonNullable<Plan["text"]> = { summary: "An older conductor has answered. More may be lost than is listed.", losses: [] };
-
 const hasRemarks = (group: PlanGroup) => group.refusal || group.obstacles || group.warnings.length > 0;
 
 /** Shows what a request would cost, in the conductor's sentences. */
 export function Losses({ forecast: { wanted, plan, error } }: { forecast: Forecast }) {
   if (!wanted) return null;
   if (!plan) return <p class="muted">{error ? `What would be lost is not known. ${error}` : "Working out what would be lost…"}</p>;
-  const { summary, losses, spared = [], refused } = plan.text ?? UNWORDED;
-  const others = plan.groups.filter((group, n) => (hasRemarks(group) || !plan.text) && !losses.some((loss) => loss.group === n));
+  const { summary, losses, spared = [], refused } = plan.text;
+  const others = plan.groups.filter((group, n) => hasRemarks(group) && !losses.some((loss) => loss.group === n));
   return (
     <>
       {[summary, ...plan.warnings].map((text) => text && <p class="error">{text}</p>)}

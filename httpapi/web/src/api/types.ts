@@ -186,8 +186,7 @@ export interface Plan {
   refusal?: string;
   warnings: string[];
   notices?: { count: number; asks?: boolean }[];
-  /** A conductor before 0.6.0 sends none. */
-  text?: { summary?: string; losses: { group: number; sentence: string; caveat?: string }[]; spared?: string[]; refused?: string };
+  text: { summary?: string; losses: { group: number; sentence: string; caveat?: string }[]; spared?: string[]; refused?: string };
 }
 
 /** The next steps of nodes, by their UUIDs. */

@@ -52,8 +52,7 @@ export interface ProblemReport {
   nodes: Record<Health, number>;
   unknown: Record<keyof typeof UNKNOWN_REASONS, number>;
   causes: Cause[];
-  /** Release 0.4.0 leaves it out. */
-  unread?: Unread[];
+  unread: Unread[];
 }
 
 /** The nodes of which one source of health cannot be read. */

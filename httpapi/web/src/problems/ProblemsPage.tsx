@@ -17,7 +17,7 @@ const LIMIT = 100;
 
 const ALL_NODES = "*";
 
-function Counts({ report: { nodes, unknown, unread = [] } }: { report: ProblemReport }) {
+function Counts({ report: { nodes, unknown, unread } }: { report: ProblemReport }) {
   const reasons = Object.entries(UNKNOWN_REASONS).flatMap(([key, why]) => {
     const size = unknown[key as keyof typeof unknown];
     return size ? `${number(size)} ${why}` : [];

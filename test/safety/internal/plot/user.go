@@ -38,7 +38,8 @@ func (u *user) record() *node.Node { return u.Record.Node }
 func (u *user) ask(r timeline.Request, m node.Msg) bool {
 	var meta node.Meta
 	if node.DeclaredActs(m) != gate.Reads && oneIn(u.dice, 5) {
-		meta.Ticket, r.Text = node.Ticket{ID: "job", Rev: 1}, r.Text+", by a job"
+		meta.Ticket, meta.Batch = node.Ticket{ID: "job", Rev: 1}, true
+		r.Text += ", by a job"
 	}
 	if u.Suspect && meta.Ticket.ID != "" { // its creator has not counted a machine whose record shows no use
 		r.Intent &^= timeline.Interrupts

@@ -159,12 +159,11 @@ func (m *Runner) beginRound(ctx context.Context, id string, r *round) {
 
 // jobNodeError is the error that the single request would have returned; nil = none.
 func jobNodeError(n *client.JobNode) error {
-	code := cmp.Or(n.Code, errcode.ForResult(n.State, n.Status)) // 0.6.0 sends none
 	switch {
 	case n.Status != 0:
-		return &client.Error{Status: n.Status, Text: n.Error, ErrorCode: code, Retry: n.Retry}
+		return &client.Error{Status: n.Status, Text: n.Error, ErrorCode: n.Code, Retry: n.Retry}
 	case n.Error != "":
-		return errcode.Mark(code, errors.New(n.Error))
+		return errcode.Mark(n.Code, errors.New(n.Error))
 	default:
 		return nil
 	}

@@ -24,7 +24,7 @@ import (
 // adviceBatch is how many nodes one request for advice may name.
 const adviceBatch = 100
 
-// advise asks the conductor for the next step of each node that was read. A conductor before 0.6.0 gives none.
+// advise asks the conductor for the next step of each node that was read.
 func (m *Runner) advise(ctx context.Context, api *client.Client, failed failedNodes) {
 	alike := map[client.Failure][]string{}
 	for name, f := range failed {

@@ -34,9 +34,6 @@ const verifyAdvice = `try your copy of the key with "ferrite verify FILE --clust
 
 // keyWarnings has a sentence for each needed key that the key file lacks.
 func keyWarnings(needed []string, status client.KeyStatus) (warnings []string) {
-	if status.KeyPlaces == nil {
-		return olderKeyWarnings(status)
-	}
 	for _, key := range needed {
 		lacks := cmp.Or(status.KeyFile, "the key file") + " lacks the key with fingerprint " + key
 		place, known := status.KeyPlaces[key]
@@ -48,15 +45,6 @@ func keyWarnings(needed []string, status client.KeyStatus) (warnings []string) {
 		}
 	}
 	return warnings
-}
-
-// olderKeyWarnings is for a conductor of 0.5.0 or before. A lone one writes its new key only when the rotation ends.
-func olderKeyWarnings(status client.KeyStatus) []string {
-	if status.Rotating == "" || len(status.Members) > 0 {
-		return nil
-	}
-	return []string{"the key with fingerprint " + status.Key + " may be only in the data folder: " +
-		"keep that folder until the rotation has ended, and then take another backup"}
 }
 
 // warnOfInactiveKey warns if a restore has activated a key that only decrypted at the time of the backup, which names

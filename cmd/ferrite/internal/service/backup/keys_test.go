@@ -17,10 +17,8 @@ func TestABackupSaysWhatElseToKeep(t *testing.T) { // L3
 		`^$`: {"old": "/key", "new": "/key"},
 		`^/key lacks .* old: keep /key.old-old too$`:    {"old": "/key.old-old", "new": "/key"},
 		`^/key lacks .* new, and .* keep your own copy`: {"old": "/key"},
-		`new may be only in the data folder`:            nil,
 	} {
 		status := client.KeyStatus{Key: "new", Rotating: "old", KeyFile: "/key", KeyPlaces: places}
 		assert.Regexp(t, want, strings.Join(keyWarnings([]string{"new", "old"}, status), "\n"))
 	}
-	assert.Empty(t, keyWarnings([]string{"old"}, client.KeyStatus{Key: "old"}), "an older conductor at rest")
 }

@@ -53,7 +53,7 @@ func blockFindings(list client.Blocks) (findings []doctor.Finding) {
 func rulesText(r client.SignInRules) string {
 	switch {
 	case r.Digest == nil:
-		return "no oidc.issuer, or an older release"
+		return "no oidc.issuer"
 	case *r.Digest == "":
 		return "a file that cannot be used"
 	default:

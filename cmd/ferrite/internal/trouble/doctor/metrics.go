@@ -139,7 +139,7 @@ func (e *examination) replica() {
 	m := e.metrics
 	voters, known := m.Value("conductor_raft_voters")
 	if !known {
-		return // an older conductor
+		return
 	}
 	lag, silence := m.Count("conductor_raft_lag_entries"), m.Count("conductor_raft_contact_age_seconds")
 	role := "follows"

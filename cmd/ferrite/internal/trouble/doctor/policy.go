@@ -71,10 +71,10 @@ func compareWithDisk(inForce client.Policy, conductor string, onDisk policy.File
 	switch {
 	case inForce.Digest == "" && !onDisk.Empty():
 		return []doctor.Finding{areaSettings.Warn(policyCheck, "the conductor has not said which policy it obeys", wanted,
-			"run this command as a system reader; if the conductor runs 0.5.0, which ignores policy files, upgrade it")}
+			"run this command as a system reader")}
 	case len(onDisk.Paths) > 0 && inForce.Conductor == conductor && inForce.Digest != onDisk.Digest():
 		return []doctor.Finding{areaSettings.Warn(policyCheck, "the policy files have changed since they were read", wanted,
-			"reload the conductor, or restart one of 0.6.0")}
+			"reload the conductor")}
 	default:
 		return nil
 	}

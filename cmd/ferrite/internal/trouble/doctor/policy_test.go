@@ -27,5 +27,5 @@ func TestPoliciesAreCompared(t *testing.T) {
 	onDisk := policy.Files{Paths: []string{"policy.yaml"}, OldDefaults: true}
 	assert.Empty(t, compareWithDisk(client.Policy{Conductor: "c1", Digest: onDisk.Digest()}, "c1", onDisk))
 	assert.Contains(t, fmt.Sprint(compareWithDisk(client.Policy{Conductor: "c1", Digest: "ab"}, "c1", onDisk)), "changed since they were read")
-	assert.Contains(t, fmt.Sprint(compareWithDisk(client.Policy{}, "c1", onDisk)), "0.5.0")
+	assert.Contains(t, fmt.Sprint(compareWithDisk(client.Policy{}, "c1", onDisk)), "system reader")
 }
