@@ -12,8 +12,8 @@
 //	ferrite notifications tail                    # the conductor's notifications
 //	ferrite config check --config ferrite.yaml
 //
-// This package holds the list of commands, signals, exit codes, completion and manual pages. Each command group is a package
-// under cmd/ferrite/internal.
+// This package holds the list of commands, signals, exit codes, completion and manual pages. The commands are packages
+// in the folders of cmd/ferrite/internal; README.md says how to add one.
 //
 // # Concurrency
 //
@@ -22,6 +22,6 @@
 // # Failure
 //
 // Errors are one line on standard error: what was wanted, what was found, what to do. The exit code is 0 when the
-// command did what it should, 1 when it failed, 2 when the command line or the configuration is wrong, and 130 after a
-// second signal.
+// command did what it should, 1 when it failed, 2 when the command line or the configuration is wrong, 3 when
+// "ferrite console" lost its node or the API, and 130 after a second signal.
 package main

@@ -23,5 +23,5 @@
 //
 // # Cost
 //
-// "go test ./conductor -run '^$' -bench Job -benchtime 1x" measures the cost per node at 5,000 and 50,000 nodes.
+// "go test ./cluster/conductor -run '^$' -bench Job -benchtime 1x" measures the cost per node at 5,000 and 50,000 nodes.
 package bulk

@@ -19,7 +19,7 @@ import (
 // release before that dropped the field when it rewrote a job.
 const countedTerm = "\nexpect_in_use=counted"
 
-// request returns the message that the job sends to each node, as far as node.HarmOf reads it; nil = it harms none.
+// request returns the message that the job sends to each node, as far as protection.HarmOf reads it; nil = it harms none.
 func (s *JobSpec) request() node.Msg {
 	switch {
 	case s.UpdatesFirmware():

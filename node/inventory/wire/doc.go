@@ -11,7 +11,7 @@
 //	err := wire.Nodes.Create(n, body, minor)            // POST
 //	p, err := wire.Nodes.Patch(n.Clone(), ops, minor)   // PATCH
 //
-// A new field of the API is one row in nodes.go, ports.go, drivers.go, conductors.go or history.go; docs/reference/fields.md is made from the tables.
+// A new field of the API is one row in nodes.go, ports.go, drivers.go or history.go; docs/reference/fields.md is made from the tables.
 //
 // # Concurrency
 //
