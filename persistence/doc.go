@@ -23,8 +23,11 @@
 //	storage    the state's pairs, in badger or in memory
 //	logfile    the log's entries and snapshots, in files
 //	datadir    the files of a folder: paths, lock, member and cluster ids
+//	fact       the table of stored settings
 //	storetest  the suite that all stores pass
 //	harm       corrupts files, for tests
+//
+// Package clusterversion says which features must wait until all conductors know them.
 //
 // # Concurrency
 //

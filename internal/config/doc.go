@@ -15,7 +15,7 @@
 // A flag wins over the environment, that over the files (YAML, or INI as Ironic's; the last one wins), those over the default. Keys bear Ironic's names; a group
 // other than conductor is a prefix: key ipmi.min_command_interval, flag --ipmi-min-command-interval, environment
 // FERRITE_IPMI_MIN_COMMAND_INTERVAL. Ironic's OS_SECTION__OPTION variables override only an INI file. Its options that have another name
-// here are in the table counterparts; they count only where Ferrite's own key is not set. The table in fates.go has all of Ironic's options,
+// here are in the table counterparts; they count only where Ferrite's own key is not set. The table in fates_*.go has all of Ironic's options,
 // each with its section, its type and what becomes of it here.
 //
 // # Concurrency
