@@ -4,6 +4,7 @@
 package trust
 
 import (
+	"bytes"
 	"cmp"
 	"crypto/x509"
 	"errors"
@@ -78,7 +79,9 @@ func Read(path string, more ...string) (*x509.CertPool, error) {
 		if info, err := os.Stat(file); err != nil || !info.Mode().IsRegular() || info.Size() == 0 {
 			continue
 		}
-		if b, err := textfile.ReadBytes(file); err == nil && pool.AppendCertsFromPEM(textfile.Decode(b)) {
+		b, _ := textfile.ReadBytes(file)
+		// In a bundle of joined files, a mark would hide the certificate behind it.
+		if pool.AppendCertsFromPEM(bytes.ReplaceAll(textfile.Decode(b), []byte(textfile.Mark), nil)) {
 			found = true
 		}
 	}

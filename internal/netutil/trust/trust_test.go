@@ -46,3 +46,16 @@ func TestAReloadReadsTheAuthoritiesAgain(t *testing.T) {
 	_, err := server.Certificate().Verify(x509.VerifyOptions{Roots: System()})
 	require.Error(t, err, "a removed authority")
 }
+
+func TestABundleOfJoinedFilesKeepsTheCertificateBehindAMark(t *testing.T) {
+	server := httptest.NewTLSServer(http.NotFoundHandler())
+	defer server.Close()
+	authority := pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: server.Certificate().Raw})
+	file := filepath.Join(t.TempDir(), "ca.pem")
+	require.NoError(t, os.WriteFile(file, append([]byte("# joined\n\uFEFF"), authority...), 0o600))
+
+	roots, err := Read(file)
+	require.NoError(t, err)
+	_, err = server.Certificate().Verify(x509.VerifyOptions{Roots: roots})
+	require.NoError(t, err)
+}
