@@ -8,6 +8,7 @@ import (
 	"net/http"
 	"net/url"
 	"strconv"
+	"time"
 )
 
 // Image is a disk image with a name for the whole site.
@@ -79,6 +80,29 @@ type Deployment struct {
 	Bond     string `json:"bond,omitempty"`      // MAC addresses or inspected names of network cards, a port group, or "all" for all ports
 	BondMode string `json:"bond_mode,omitempty"` // like 802.3ad; "" = that of the port group, or active-backup
 	VLAN     int    `json:"vlan,omitempty"`      // 0 = that of the node, if it has one
+
+	Found *FoundImage `json:"found,omitempty"` // with a URL
+
+	SpareReserved bool `json:"spare_reserved,omitempty"` // a node with an instance_uuid refuses the deployment
+
+	// Seen has, by UUID, the provision_updated_at of the machines in use that may be overwritten; nil = any may be.
+	Seen *map[string]time.Time `json:"seen,omitempty"`
+}
+
+// FoundImage is what the sender of a deployment knows about the image at its URL.
+type FoundImage struct {
+	Name    string       `json:"name,omitempty"` // under which Images has listed it
+	User    string       `json:"user,omitempty"`
+	Content ImageContent `json:"content,omitzero"`
+}
+
+// ImageContent is what the first bytes of an image say about it.
+type ImageContent struct {
+	Seen   bool   `json:"seen"`   // they were read
+	Format string `json:"format"` // "raw" or "qcow2"; "" = another, or it is compressed
+	Size   int64  `json:"size"`   // of the disk inside, in bytes; 0 = not known
+	Used   int64  `json:"used"`   // where its last partition ends, in bytes; 0 = not known
+	Bare   string `json:"bare"`   // what it is, if it has no partition table
 }
 
 // Installer is a system's own setup program, which boots once and may erase all disks. It needs Kernel and Initrd, or ISO.

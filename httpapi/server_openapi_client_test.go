@@ -24,10 +24,7 @@ var oneSided = map[string]string{
 	"FirmwareVersion.refusals":  "with a slice, the released type would no longer be comparable",
 	"Deployed.image":            "the command plans its waves with it",
 	"Deployment.assume_drive":   "the command plans its waves with it",
-	"Deployment.found":          "the command plans its waves with it",
-	"Deployment.seen":           "the command plans its waves with it",
 	"Deployment.skip_installed": "for jobs, whose arguments are a map",
-	"Deployment.spare_reserved": "for jobs, whose arguments are a map",
 }
 
 func TestTheClientsTypesMatchOpenAPI(t *testing.T) {

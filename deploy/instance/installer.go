@@ -24,8 +24,8 @@ import (
 type Installer struct {
 	Kernel     string `json:"kernel,omitempty"`
 	Initrd     string `json:"initrd,omitempty"`
-	Arguments  string `json:"kernel_arguments,omitempty"`
 	ISO        string `json:"iso,omitempty"`
+	Arguments  string `json:"kernel_arguments,omitempty"`
 	AnswerFile []byte `json:"answer_file,omitempty"`
 	AnswerName string `json:"answer_name,omitempty"`
 	Timeout    int    `json:"timeout,omitempty"`

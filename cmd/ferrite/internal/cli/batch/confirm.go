@@ -41,7 +41,7 @@ func (m *Runner) confirm(c *cobra.Command, what string, names []string) error {
 	case j.dryRun:
 		j.obstructed = order.Show(c)
 		return nil
-	case order.MayHarm(), m.Notices, j.review != "", m.usesJob(names):
+	case order.MayHarm(), m.Notices, j.review != "", m.UsesJob(names):
 		given, err := order.Obtain(c, m.Yes)
 		if given.Typed {
 			j.expected.Shown = given.InUse

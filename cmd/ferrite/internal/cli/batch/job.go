@@ -115,8 +115,8 @@ func (m *Runner) Awaited(state string) string {
 	return "accepted"
 }
 
-// usesJob reports whether the change of these nodes is tried as a job.
-func (m *Runner) usesJob(names []string) bool {
+// UsesJob reports whether the change of these nodes is tried as a job.
+func (m *Runner) UsesJob(names []string) bool {
 	if m.job.api == nil || m.job.never {
 		return false
 	}
@@ -126,7 +126,7 @@ func (m *Runner) usesJob(names []string) bool {
 // asJob runs the change as a bulk job. If it returns false and no error, nothing has been changed and the caller sends the requests.
 func (m *Runner) asJob(c *cobra.Command, names []string, results *outcomes, meter *Meter) (ran bool, err error) {
 	j := &m.job
-	if !m.usesJob(names) {
+	if !m.UsesJob(names) {
 		return false, j.refusal()
 	}
 	job, err := m.startJob(c.Context(), names)

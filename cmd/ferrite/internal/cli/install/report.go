@@ -65,16 +65,19 @@ func (r *Report) Preview(ctx context.Context, api *client.Client, log io.Writer,
 	r.early = preview.nodes
 }
 
-// AddPreviewed records a node that a job has deployed.
-func (r *Report) AddPreviewed(ctx context.Context, api *client.Client, name string) {
+// AddPreviewed records a node that a job has deployed. Until the image is written, the node names the disk of an earlier one.
+func (r *Report) AddPreviewed(ctx context.Context, api *client.Client, name string, written bool) {
 	d := r.early[name]
 	if d == nil {
+		return
+	}
+	r.Add(name, d)
+	if !written {
 		return
 	}
 	if n, err := api.GetNode(ctx, name); err == nil {
 		d.RootDisk = writtenDisk(n, d.RootDisk)
 	}
-	r.Add(name, d)
 }
 
 // Unsaid returns those warnings of a node that Preview has not written.

@@ -7,8 +7,8 @@ import (
 	"context"
 	"errors"
 	"net/http"
-	"net/url"
 	"regexp"
+	"time"
 
 	"ferrite/client"
 	"ferrite/cmd/ferrite/internal/cli/batch"
@@ -16,7 +16,6 @@ import (
 	"ferrite/deploy/instance"
 	"ferrite/internal/errcode"
 	"ferrite/internal/sched/byteshare"
-	"ferrite/node"
 )
 
 // HasImage describes a node that needs no deployment. That is no failure: a repeated command succeeds once its last failed node is installed.
@@ -40,7 +39,7 @@ func (o Order) ChangesNothing() bool {
 	return o.KeepsImage() && o.RootDisk == "" && keepsDrive
 }
 
-// Start sends the order to one node.
+// Start sends the order to one node. Shorten words its refusals.
 func (o Order) Start(ctx context.Context, api *client.Client, name string) (*client.Deployed, error) {
 	if o.DryRun && driveSize(o.Configdrive) > maxText { // it was checked when it was read, and is not worth a second upload
 		o.Configdrive = map[string]any{"user_data": "#cloud-config\n"}
@@ -60,8 +59,12 @@ func (o Order) Start(ctx context.Context, api *client.Client, name string) (*cli
 		}
 	}
 
+	send := api.PartOf(o.requestID).Deploy
+	if o.Rebuild {
+		send = api.PartOf(o.requestID).Rebuild
+	}
 	for range deployTries {
-		if started, err := send(ctx, api.PartOf(o.requestID), name, q); client.Status(err) != http.StatusPreconditionFailed {
+		if started, err := send(ctx, name, deploymentOf(q)); client.Status(err) != http.StatusPreconditionFailed {
 			return started, err
 		}
 	}
@@ -69,10 +72,17 @@ func (o Order) Start(ctx context.Context, api *client.Client, name string) (*cli
 		batch.NotSent(errors.New("somebody else keeps changing it, so it was not deployed")))
 }
 
-func send(ctx context.Context, api *client.Client, id string, q instance.Request) (*client.Deployed, error) {
-	var started client.Deployed
-	err := api.Do(ctx, http.MethodPost, "/v1/x/nodes/"+url.PathEscape(id)+"/"+node.VerbEvent(q.Verb()), q, &started)
-	return &started, Shorten(err)
+func deploymentOf(q instance.Request) client.Deployment {
+	d := client.Deployment{
+		Image: q.Image, Checksum: q.Checksum, Format: q.Format, Installer: (*client.Installer)(q.Installer), RootDisk: q.RootDisk,
+		SSHKeys: q.SSHKeys, UserData: q.UserData, OtherReader: q.OtherReader, Hostname: q.Hostname, Configdrive: q.Configdrive,
+		IP: q.IP, Gateway: q.Gateway, DNS: q.DNS, MAC: q.MAC, Bond: q.Bond, BondMode: q.BondMode, VLAN: q.VLAN,
+		DryRun: q.DryRun, Fresh: q.Fresh, SpareReserved: q.SpareReserved, Seen: (*map[string]time.Time)(&q.Seen),
+	}
+	if f := q.Found; f != nil {
+		d.Found = &client.FoundImage{Name: f.Name, User: f.User, Content: client.ImageContent(f.Content)}
+	}
+	return d
 }
 
 var refusalOfPlan = regexp.MustCompile(`^Cannot (?:deploy|rebuild) \S+: (.*)\.$`)

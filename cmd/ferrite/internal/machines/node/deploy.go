@@ -60,8 +60,8 @@ failed is retried only with --reinstall.`
 
 const installJobHelp = `
 
-With --wave-size, --max-failures or --detach, a job in the cluster does the work (see "ferrite job"): Ctrl-C cancels it, a lost
-connection does not. A job takes neither --ip nor a large --config-drive, so the command itself then keeps the pace.`
+For more than 50 nodes, or with --wave-size, --max-failures or --detach, a job in the cluster does the work (see "ferrite job"):
+Ctrl-C cancels it, a lost connection does not. With --watch, --ip or a large --config-drive, the command itself does the work.`
 
 type deployCommand struct {
 	batch.Runner
@@ -184,7 +184,7 @@ func (d *deployCommand) offer(c *cobra.Command, api *client.Client, order instal
 	operation := batch.Operation{Plan: order.PlanJob(), DryRun: order.DryRun}
 	operation.Ended = func(name string, unchanged bool, err error) (string, error) {
 		if err == nil {
-			d.report.AddPreviewed(c.Context(), api, name)
+			d.report.AddPreviewed(c.Context(), api, name, d.Wait && !order.DryRun)
 		}
 		if unchanged {
 			d.anyUnchanged.Store(true)
@@ -200,14 +200,13 @@ func (d *deployCommand) offer(c *cobra.Command, api *client.Client, order instal
 	if err != nil && d.InsistsOnJob() {
 		return cmdutil.Usagef("%w: leave --detach and --expect-in-use out", err)
 	}
-	hasWaves := d.Paces() && !order.DryRun
-	if err == nil && (hasWaves || d.InsistsOnJob()) {
+	if err == nil && (!order.DryRun || d.InsistsOnJob()) {
 		operation.Job = &job
 	}
 	d.Offer(api, operation)
 
 	switch log := c.ErrOrStderr(); {
-	case operation.Job != nil && !d.Detaches(): // its results have no host names and addresses
+	case d.UsesJob(names) && !d.Detaches(): // its results have no host names and addresses
 		d.report.Preview(c.Context(), api, log, order, names)
 	case !d.Yes && !order.DryRun && ui.Typed(c.InOrStdin(), log):
 		d.report.Preview(c.Context(), api, log, order, names[:min(len(names), batch.ManyNodes)])
@@ -224,7 +223,12 @@ func dryRunEnd(order install.Order) string {
 
 // install sends the order to one node, and returns the label of its outcome.
 func (d *deployCommand) install(ctx context.Context, api *client.Client, log io.Writer, order install.Order, name string, alone bool) (end string, _ error) {
-	started, err := order.Start(ctx, api, name)
+	var started *client.Deployed
+	err := d.Retry(ctx, false, func() (err error) {
+		started, err = order.Start(ctx, api, name)
+		return err
+	})
+	err = install.Shorten(err)
 	repeatsObstacles := client.Status(err) != 0 && d.Obstructed(name) != nil
 	if repeatsObstacles && d.Output == "table" {
 		return "", d.Obstructed(name)
