@@ -21,3 +21,11 @@ func TestAJobWithoutAPaceGetsTheDefault(t *testing.T) { // J9
 	assert.True(t, jobs.List()[0].Spec.DefaultPace)
 	assert.Equal(t, 64, jobs.List()[0].Spec.Concurrency)
 }
+
+func TestALimitOnFailuresSetsNoPace(t *testing.T) { // J9
+	var jobs httpapi.Jobs
+	w := newWorld(t, withJobs, func(c *httpapi.Config) { jobs = c.Jobs })
+	w.seed()
+	w.want(202, "POST", "/v1/x/bulk", `{"selector":"*","verb":"power","target":"power off","max_failures":5}`)
+	assert.True(t, jobs.List()[0].Spec.DefaultPace)
+}

@@ -44,7 +44,7 @@ func TestTheWorkSetsTheWindowUnlessTheUserDoes(t *testing.T) { // J9
 		{"provision provide n1", 256},
 		{"undeploy n1", 64},
 		{"power reboot n1", 64},
-		{"provision manage n1 --max-failures 0", 64},
+		{"provision manage n1 --max-failures 0", 1000},
 		{"provision manage n1 --dry-run", 64},
 		{"provision manage n1 --wave-size 10", 64},
 		{"provision manage n1 --wave-size 2000", 2000},
@@ -56,10 +56,11 @@ func TestTheWorkSetsTheWindowUnlessTheUserDoes(t *testing.T) { // J9
 		assert.Equal(t, c.window, job.Concurrency, c.line)
 		assert.Zero(t, job.Timeout, c.line)
 	}
+	assert.Regexp(t, "^2\n.*wanted --wave-size with it", transcript("node power on n1 --interval 1s"))
 	assert.Regexp(t, "^2\n.*wanted 1 to 10000", transcript("node power on n1 --fanout 10001"))
 
 	for flags, window := range map[[2]string]int{
-		{"", ""}: 256, {"", "--max-failures 0"}: 64, {"", "--wave-size 100"}: 100,
+		{"", ""}: 256, {"", "--max-failures 0"}: 256, {"", "--wave-size 100"}: 100,
 		{"--fanout 64", ""}: 64, {"--wave-size 10", "--wave-size 100"}: 100, {"--fanout 5", "--wave-size 100"}: 5,
 	} {
 		succeeds(t, "node provision active n1 --detach --yes "+flags[0]) // it fails, because the node is manageable
@@ -185,4 +186,10 @@ func TestLongReadingsAreFewInEachSubnet(t *testing.T) {
 	assert.Never(t, func() bool { return arrived.Load() > 32 }, 200*time.Millisecond, 10*time.Millisecond)
 	close(release)
 	assert.Contains(t, <-ended, "40 of 40")
+}
+
+func TestAJobsJSONHasATimeoutOnlyIfItHasOne(t *testing.T) {
+	conductorWithNodes(t, 1)
+	assert.NotContains(t, succeeds(t, "node power on n1 --detach -o json"), `"timeout"`)
+	assert.Contains(t, succeeds(t, "node power on n1 --detach -o json --timeout 5m"), `"timeout": 300`)
 }

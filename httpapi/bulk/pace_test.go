@@ -17,6 +17,7 @@ import (
 
 	"ferrite/node"
 	"ferrite/node/inventory"
+	"ferrite/node/inventory/pace"
 	"ferrite/persistence"
 	"ferrite/persistence/memory"
 )
@@ -146,4 +147,24 @@ func TestAFullLimitIsAWaitUntilTheJobHasTooManyFailures(t *testing.T) {
 			}
 		})
 	}
+}
+
+func TestNodesThatWaitForTheirSubnetDoNotStartAfterTooManyFailures(t *testing.T) { // J9
+	withRig(t, func(t *testing.T, r *rig) {
+		r.send = func(string, node.Ticket) (int, string) {
+			time.Sleep(time.Minute)
+			return http.StatusBadRequest, "refused"
+		}
+		targets := make([]inventory.JobTarget, 5*pace.Usual)
+		for i := range targets {
+			targets[i] = inventory.JobTarget{UUID: fmt.Sprint(i), Subnet: pace.Programs}
+		}
+		spec := inventory.JobSpec{Verb: inventory.JobProvision, Target: "manage", Wait: true, Concurrency: pace.Reading, DefaultPace: true}
+		require.NoError(t, r.Create(t.Context(), &inventory.Job{UUID: "job", Spec: spec}, "{}", targets, nil))
+
+		r.runner("c1")
+		j, _ := r.finished()
+		assert.LessOrEqual(t, j.Failed, 2*pace.Usual, "each failure frees a place before it is counted")
+		assert.Contains(t, j.Reason, "max_failures is 0")
+	})
 }

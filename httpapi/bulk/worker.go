@@ -125,7 +125,8 @@ func (w *worker) send(ctx context.Context, deadline time.Time) result {
 				return r
 			}
 		}
-		if job.State == inventory.JobCanceling {
+		stoppedMeanwhile := job.Spec.DefaultPace && w.run.stopped.Load() // the node may have waited for its subnet
+		if job.State == inventory.JobCanceling || stoppedMeanwhile {
 			return w.untouched(inventory.ItemSkipped, 0, "")
 		}
 		status, refusal := w.run.Sender.SendJobRequest(limited, job, w.run.body, w.target, node.Ticket{ID: w.key.ID, Rev: w.ticket})

@@ -21,7 +21,7 @@ import (
 // setPace settles the window of a job whose options have been read. DefaultPace says that it has inherited no pace from a first job.
 func setPace(spec *inventory.JobSpec, in map[string]any) {
 	hasWindow, hasWaves := in["concurrency"] != nil, in["wave_size"] != nil
-	isChosen := hasWindow || spec.WaveSize > 0 || spec.MaxFailures >= 0
+	isChosen := hasWindow || spec.WaveSize > 0 || spec.UpdatesFirmware()
 	byWork := spec.DefaultPace && !isChosen && spec.Wait && !spec.DryRun
 
 	switch {

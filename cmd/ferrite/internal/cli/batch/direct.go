@@ -33,8 +33,9 @@ func (m *Runner) directly(ctx context.Context, names []string, results *outcomes
 
 // inTurn sends a node's request, repeats it while a limit on concurrent work refuses it, and records the outcome.
 func (m *Runner) inTurn(ctx context.Context, name string, turn *pace.Turn, results *outcomes, meter *Meter, do request) {
-	if !turn.Begin(ctx) {
-		results.skip(neverAsked, name)
+	turn.Begin(ctx)
+	if reason := m.stopReason(ctx, results); reason != "" { // the node may have waited for its subnet
+		results.skip(reason, name)
 		return
 	}
 	defer m.flights.add(name, turn)()

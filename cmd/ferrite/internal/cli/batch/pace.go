@@ -79,7 +79,7 @@ func (m *Runner) BindPace(c *cobra.Command) {
 func (m *Runner) pace(usual int) pace.Pace {
 	j := &m.job
 	awaits := (m.Wait || j.detach) && !j.dryRun
-	if j.fanout > 0 || j.isSet() || !awaits {
+	if j.fanout > 0 || j.waveSize > 0 || !awaits {
 		return pace.Chosen(j.fanout, j.waveSize, max(usual, pace.Usual))
 	}
 	p := pace.For(j.request.Verb, j.request.Target)
