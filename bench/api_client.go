@@ -25,6 +25,7 @@ type apiClient struct {
 	in            *bufio.Reader
 	out           []byte
 	etag          []byte // of the last answer
+	streams       bool   // its caller reads the body of its one answer
 	stop          func() bool
 }
 
@@ -121,7 +122,9 @@ func (c *apiClient) readHeader() (status, length int, err error) {
 		case "ETag:":
 			c.etag = append(c.etag, value...)
 		case "Transfer-Encoding:":
-			err = fmt.Errorf("wanted an answer with Content-Length, found Transfer-Encoding %s", value)
+			if !c.streams {
+				err = fmt.Errorf("wanted an answer with Content-Length, found Transfer-Encoding %s", value)
+			}
 		}
 	}
 	return status, length, err

@@ -81,6 +81,7 @@ func (s *apiSite) watch(ctx context.Context, query string, opened chan<- struct{
 		return err
 	}
 	defer c.close()
+	c.streams = true
 	if err := c.do(get("/v1/x/watch?kinds=nodes,chassis" + query)); err != nil {
 		return fmt.Errorf("%w: ask for fewer --watchers, or raise ulimit -n", err)
 	}

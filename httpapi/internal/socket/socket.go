@@ -32,6 +32,7 @@ const privateCloseCodes = 4000
 type Conn struct {
 	net.Conn
 	WebSocket bool // else it carries server-sent events
+	Chunked   bool // those must be sent in HTTP's chunks, without which some clients wait for a full buffer
 
 	greeting []byte // the HTTP response header
 	timeout  func() time.Duration
@@ -46,15 +47,19 @@ func Wanted(h *fasthttp.RequestHeader) bool {
 // Open prepares a WebSocket if the request asks for one, and else an event stream. It sends nothing yet. timeout bounds each write.
 func Open(ctx *fasthttp.RequestCtx, requestID string, timeout func() time.Duration) (*Conn, error) {
 	c := &Conn{Conn: ctx.Conn(), WebSocket: Wanted(&ctx.Request.Header), timeout: timeout}
-	id := "Openstack-Request-Id: " + requestID + "\r\n"
+	headers := "Openstack-Request-Id: " + requestID + "\r\n"
 	if !c.WebSocket {
+		c.Chunked = ctx.Request.Header.IsHTTP11()
+		if c.Chunked {
+			headers += "Transfer-Encoding: chunked\r\n"
+		}
 		c.greeting = []byte("HTTP/1.1 200 OK\r\nContent-Type: text/event-stream\r\nCache-Control: no-store\r\n" +
-			"X-Accel-Buffering: no\r\nConnection: close\r\n" + id + "\r\n")
+			"X-Accel-Buffering: no\r\nConnection: close\r\n" + headers + "\r\n")
 		return c, nil
 	}
 	var answer bytes.Buffer
 	isBinary := func(name []byte) bool { return string(name) == "binary" } // older VNC clients insist on this subprotocol
-	_, err := ws.Upgrader{Protocol: isBinary, Header: ws.HandshakeHeaderString(id)}.Upgrade(struct {
+	_, err := ws.Upgrader{Protocol: isBinary, Header: ws.HandshakeHeaderString(headers)}.Upgrade(struct {
 		io.Reader
 		io.Writer
 	}{bytes.NewReader(ctx.Request.Header.Header()), &answer})

@@ -46,6 +46,24 @@ func (eventStream) farewell(failure *wire.Refusal) []byte {
 
 func (eventStream) drain(in io.Reader, _ io.Writer) { _, _ = in.Read(make([]byte, 1)) }
 
+// chunkedStream sends each event as one chunk. That is part of the frame, so watchers share it too.
+type chunkedStream struct{ eventStream }
+
+func (f chunkedStream) message(rev node.Rev, json []byte) []byte {
+	return chunk(f.eventStream.message(rev, json))
+}
+
+func (f chunkedStream) farewell(failure *wire.Refusal) (b []byte) {
+	if failure != nil {
+		b = chunk(f.eventStream.farewell(failure))
+	}
+	return append(b, chunk(nil)...) // an empty chunk ends the body
+}
+
+func chunk(data []byte) []byte {
+	return fmt.Appendf(make([]byte, 0, len(data)+16), "%x\r\n%s\r\n", len(data), data)
+}
+
 type webSocket struct{}
 
 func (webSocket) message(_ node.Rev, json []byte) []byte {

@@ -52,6 +52,9 @@ func (h *Hub) Watch(ctx *fasthttp.RequestCtx, conn *socket.Conn, project, reques
 	} else if t.outdates(from) {
 		w.failure = errOutdated
 	}
+	if conn.Chunked {
+		w.framing = chunkedStream{}
+	}
 	if conn.WebSocket { // a browser cannot read the status of a refused WebSocket, so the stream carries its 410
 		w.framing = webSocket{}
 	} else if w.failure != nil {
