@@ -181,6 +181,7 @@ func TestAProjectEnrollsOnlyItsOwnMachines(t *testing.T) {
 	own := c.want(200, "POST", arrivalPath, arrival(arrivingID, `,"traits":["CUSTOM_A"],"ports":[{"address":"52:54:00:00:00:aa"}]`), blue)
 	assert.JSONEq(t, `{"state":"enroll","created":true}`, own.text)
 	assert.Equal(t, "blue-id", c.want(200, "GET", "/v1/nodes/new", "", blue).get("owner"))
+	assert.Contains(t, c.audit.String(), `"owner":"blue-id"`)
 	for _, line := range []string{`/nodes","node":%q,"status":201`, `/traits","node":%q,"status":204`, `/ports","node":%q,"status":201`} {
 		assert.Contains(t, c.audit.String(), fmt.Sprintf(line, arrivingID))
 	}

@@ -5,11 +5,16 @@ package ops
 
 import (
 	"cmp"
+	"fmt"
+	"net/url"
+	"slices"
+	"strings"
 
 	"ferrite/httpapi/internal/auth"
 	"ferrite/httpapi/policy"
 	"ferrite/httpapi/tokentext"
 	"ferrite/internal/sched/fair"
+	"ferrite/internal/text/redact"
 	"ferrite/node"
 )
 
@@ -60,4 +65,45 @@ func (s *Site) Log(from Sender, remote string, what ...any) {
 		line = append(line, "creator", from.Via.Creator)
 	}
 	s.Audit.Info("audit", append(append(line, "remote", remote), what...)...)
+}
+
+// toldOfProjects returns the owner and the lessee that a message sets. Its Handling lacks them, because later lessees read the timeline.
+func toldOfProjects(m node.Msg) (told []any) {
+	switch m := m.(type) {
+	case node.CreateNode:
+		if cmp.Or(m.Node.PlacedOwner, m.Node.Lessee) != "" {
+			told = []any{"owner", m.Node.PlacedOwner, "lessee", m.Node.Lessee}
+		}
+	case node.UpdateNode:
+		if slices.Contains(m.Changed, "owner") {
+			told = append(told, "owner", m.Want.PlacedOwner)
+		}
+		if slices.Contains(m.Changed, "lessee") {
+			told = append(told, "lessee", m.Want.Lessee)
+		}
+	}
+	return told
+}
+
+// toldOfImage returns what a provision request installs. asked is its node with its changes.
+func toldOfImage(asked *node.Node, m node.SetProvision) []any {
+	source := cmp.Or(node.Text(asked.InstanceInfo[node.ImageSource]), node.Text(asked.InstanceInfo["boot_iso"]))
+	installs := node.VerbEvent(m.Verb) == node.VerbDeploy || m.Verb == node.VerbRebuild
+	switch {
+	case m.Installer != nil:
+		return []any{"installer", loggedURL(cmp.Or(m.Installer.ISO, m.Installer.Kernel))}
+	case installs && source != "":
+		return []any{"image", loggedURL(source)}
+	default:
+		return nil
+	}
+}
+
+// loggedURL has neither the login nor the query, which may be a signature.
+func loggedURL(text string) string {
+	if _, err := url.Parse(text); err != nil { // nobody can tell where its login ends
+		return redact.Mask
+	}
+	bare, _, _ := strings.Cut(redact.URLs(text), "?")
+	return fmt.Sprintf("%.500s", bare)
 }

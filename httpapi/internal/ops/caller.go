@@ -124,6 +124,7 @@ func (c Caller) Command(ctx context.Context, n *node.Node, m node.Msg) error {
 // Do is Send for a message that the audit line names.
 func (c Caller) Do(ctx context.Context, nodeUUID string, m node.Msg) (any, error) {
 	c.Tell(node.HandlingOf(m).Told...)
+	c.Tell(toldOfProjects(m)...)
 	return c.Send(ctx, nodeUUID, m)
 }
 

@@ -123,7 +123,6 @@ func (c Caller) installOnce(ctx context.Context, q Installation) (instance.Answe
 	if c.ReceiptFor != nil {
 		c.Meta.Receipt = c.ReceiptFor(n.UUID, answer)
 	}
-	c.Tell("root_disk", answer.RootDisk)
 	if m.Changes != nil {
 		c.Tell("fields", strings.Join(m.Changes.Changed, ","))
 	}

@@ -49,6 +49,9 @@ func (e enroller) createMachine(ctx context.Context, writes []intake.Write) ([]i
 	}
 
 	e.Tell(node.CreateNode{}.Handling().Told...)
+	if n, created := reply.(*node.Node); created {
+		e.Tell(toldOfProjects(node.CreateNode{Node: n})...)
+	}
 	e.audit(*machine.node, err)
 	for _, part := range machine.parts {
 		e.Tell(node.HandlingOf(singleCreations[part.To]).Told...)

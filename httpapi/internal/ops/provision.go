@@ -22,6 +22,7 @@ var errImagePending = errcode.Mark(errcode.ImagePending,
 // Provision asks the servers about the files of an authorized provision request, and hands it to the owner of n.
 func (c Caller) Provision(ctx context.Context, n *node.Node, m node.SetProvision) error {
 	asked := m.Changed(n)
+	c.Tell(toldOfImage(asked, m)...)
 	if _, err := c.CheckChecksum(asked, m); err != nil {
 		return err
 	}
