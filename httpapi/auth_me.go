@@ -19,10 +19,10 @@ func sessionRoutes() []route {
 		"rules!", "array of string", "project", "string", "warning", "string", "place", "object", "sync_power_state_interval", "any")
 	return []route{{
 		method: get, path: "/x/me", rule: policy.Must("session"), handle: strict(showCaller), local: true,
-		doc: openapi.OK("Show the caller's name, role and rights", caller),
+		doc: openapi.OK("Show the caller's name, role and rights", caller).Takes("Ferrite-UI"),
 	}, {
 		method: post, path: "/x/login", rule: policy.Must("session"), handle: logIn, local: true,
-		doc: openapi.Call("Trade Basic credentials for a session cookie", http.StatusOK, nil, caller, auth.ScopeArguments...),
+		doc: openapi.Call("Trade Basic credentials for a session cookie", http.StatusOK, nil, caller, auth.ScopeArguments...).Takes("Ferrite-UI"),
 	}, {
 		method: post, path: "/x/logout", rule: policy.Must("session"), handle: logOut, local: true,
 		doc: openapi.NoContent("End the session, and remove its cookie", nil),

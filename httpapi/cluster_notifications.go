@@ -44,7 +44,7 @@ func notificationRoutes() []route {
 	return []route{{
 		method: get, path: "/x/notifications", rule: policy.Must("notifications:get"), handle: strict(listNotifications), rank: node.RankBulk,
 		doc: openapi.Stream("Replay notifications", "application/x-ndjson", "from", "to", "subject").
-			Of(openapi.For[keptLine]("Notification")).Gives(headerNext, headerTo),
+			Of(openapi.For[keptLine]("Notification")).Gives(headerNext, headerTo, headerTold),
 	}}
 }
 

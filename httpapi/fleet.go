@@ -22,15 +22,12 @@ import (
 func fleetRoutes() []route {
 	query := slices.DeleteFunc(append(slices.Sorted(maps.Keys(filters)), "fields"), func(name string) bool { return name == "include_children" })
 	watchQuery := slices.DeleteFunc(slices.Concat(query, []string{"from", "kinds"}), func(name string) bool { return name == "conductor" })
-	text := func(description string) openapi.Schema {
-		return openapi.Schema{"type": "string", "description": description}
-	}
 	column := openapi.Object(
-		"lines", text("One line for each node. Only the column name has this key, and it has no other."),
+		"lines", "string",
 		"values", openapi.Array(openapi.Schema{"type": []string{"string", "number", "boolean", "object", "array", "null"}, "items": openapi.Schema{}}),
-		"width", "int", "codes", text("For each node, its index into values as width base64 digits."))
+		"width", "int", "codes", "string")
 	fleet := openapi.Titled("Fleet", openapi.Object("revision!", "int", "placement!", "string", "count!", "int",
-		"uuids!", text("32 hexadecimal digits for each node."), "columns!", openapi.Map(openapi.Titled("FleetColumn", column))))
+		"uuids!", "string", "columns!", openapi.Map(openapi.Titled("FleetColumn", column))))
 	return []route{{
 		method: get, path: "/x/fleet", rule: policy.Must("node:list"), handle: showFleet, rank: node.RankBulk,
 		doc: openapi.OK("List all nodes as columns", fleet, query...),

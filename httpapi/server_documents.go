@@ -86,6 +86,12 @@ func (t *route) described() openapi.Operation {
 			doc = doc.Takes("Prefer")
 		}
 	}
+	if t.method == get && !t.local && doc.Media == "" {
+		doc = doc.Takes(HeaderStale).Gives(HeaderStale)
+	}
+	if strings.Contains(t.path, "/maintenance") || t.name() == "PATCH /v1/nodes/{node}" {
+		doc = doc.Takes(headerBatch, headerSelected)
+	}
 	if t.method != get && t.versioned() != nil {
 		doc = doc.Takes("If-Match")
 	}
@@ -94,7 +100,8 @@ func (t *route) described() openapi.Operation {
 	}
 
 	selects := slices.Contains(doc.Query, "selector") || t.name() == "POST /v1/allocations"
-	if selects && !strings.HasPrefix(t.path, "/x/") {
+	extends := selects || t.name() == "GET /v1/nodes/{node}"
+	if extends && !strings.HasPrefix(t.path, "/x/") {
 		doc = doc.Takes(wire.HeaderExtensions)
 	}
 	return doc

@@ -33,7 +33,7 @@ var queryTypes = map[string]string{
 // authStrategy is http_basic or keystone if callers must identify themselves.
 func Document(endpoints []Endpoint, authStrategy string) ([]byte, error) {
 	paths := map[string]Schema{}
-	named := components{schemas: Schema{}, parameters: headers{}, replyHeaders: headers{}, values: knownValues()}
+	named := components{schemas: Schema{}, parameters: headers{}, replyHeaders: headers{}, values: knownValues(), texts: readPropertyTexts()}
 	for _, e := range endpoints {
 		if e.Unlisted {
 			continue
@@ -69,7 +69,7 @@ func Document(endpoints []Endpoint, authStrategy string) ([]byte, error) {
 		"paths": paths, "security": security,
 		"components": Schema{
 			"schemas": named.schemas, "parameters": named.parameters, "headers": named.replyHeaders,
-			"responses":       Schema{"Error": named.refer(refusal())},
+			"responses":       Schema{"Error": named.refusal()},
 			"securitySchemes": schemes,
 		},
 	})
@@ -80,6 +80,7 @@ type components struct {
 	schemas                  Schema // by title
 	parameters, replyHeaders headers
 	values                   map[string]Schema // see knownValues
+	texts                    propertyTexts
 }
 
 func (c components) operation(e Endpoint) Schema {
@@ -103,13 +104,13 @@ func (c components) operation(e Endpoint) Schema {
 		"operationId": strings.ToLower(e.Method) + strings.NewReplacer("/", "_", "{", "by_", "}", "").Replace(e.Path),
 		"summary":     cmp.Or(e.Summary, e.Method+" /v1"+e.Path), "tags": []string{tag}, "parameters": parameters,
 		"x-since":   wire.VersionString(max(e.Since, wire.MinMinor)),
-		"responses": c.responses(e.Operation),
+		"responses": c.responses(e),
 	}
 	if e.Description != "" {
 		op["description"] = e.Description
 	}
 	if e.Body != nil {
-		body := c.refer(e.Body)
+		body := c.texts.describe(e.Path, c.refer(e.Body))
 		op["requestBody"] = Schema{"content": content("", body), "required": body["required"] != nil || body["$ref"] != nil}
 	}
 	if e.Public {
@@ -118,10 +119,10 @@ func (c components) operation(e Endpoint) Schema {
 	return op
 }
 
-func (c components) responses(o Operation) Schema {
+func (c components) responses(o Endpoint) Schema {
 	success := Schema{"description": "Success"}
 	if o.Reply != nil {
-		success["content"] = content(o.Media, c.refer(o.Reply))
+		success["content"] = content(o.Media, c.texts.describe(o.Path, c.refer(o.Reply)))
 	}
 	if len(o.ReplyHeaders) > 0 {
 		success["headers"] = c.replyHeaders.reply(o.ReplyHeaders)
@@ -177,7 +178,7 @@ func (c components) refer(s Schema) Schema {
 	if title == "" {
 		return s
 	}
-	c.schemas[title] = s
+	c.schemas[title] = c.texts.describe(title, s)
 	return Schema{"$ref": "#/components/schemas/" + title}
 }
 

@@ -19,7 +19,7 @@ type Operation struct {
 	Unlisted    bool     // the document leaves it out
 
 	OtherStatus           int      // of a success with the same reply; 0 = none
-	Headers, ReplyHeaders []string // keys of headerTexts
+	Headers, ReplyHeaders []string // keys of requestHeaders and replyHeaders
 }
 
 // Or adds a second status of success.

@@ -21,7 +21,6 @@ func knownValues() map[string]Schema {
 
 	job := Enum(inventory.JobRunning, inventory.JobCanceling, inventory.JobSucceeded, inventory.JobFailed,
 		inventory.JobCanceled, inventory.JobCreating, inventory.JobDeleting)
-	job["description"] = "Only a watch shows creating and deleting."
 	result := Enum(inventory.ItemPending, inventory.ItemRunning, inventory.ItemSucceeded, inventory.ItemFailed,
 		inventory.ItemUnconfirmed, inventory.ItemSkipped)
 
