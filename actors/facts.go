@@ -39,6 +39,7 @@ func (f viewpoint) facts(n *node.Node, m node.Msg) node.Facts {
 	x.SparesUpdates = f.has(clusterversion.BrokenUpdates)
 	x.TimesErrors = f.has(clusterversion.ErrorTimes)
 	x.KeepsPasswords = f.has(clusterversion.KeptPasswords)
+	x.NotesDemands = f.has(clusterversion.PasswordDemands)
 	if x.Shared == "" {
 		x.Unsure = f.cfg.Machines.Unsure()
 	}

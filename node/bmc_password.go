@@ -43,6 +43,7 @@ const (
 	PasswordKeyKey    = "bmc_login_key"    // SetBMCPassword.Key of the stored password
 	PasswordSetAtKey  = "bmc_login_set_at" // when that was stored
 	PasswordChangeKey = "bmc_login_change" // one of the values below; none = the last change has succeeded
+	PasswordDemandKey = "bmc_login_demand" // true = the last verification has failed because the BMC demands a new password
 
 	// A password that was sent, and is neither proven nor refuted, with its SetBMCPassword.Key. From cluster version 8 on.
 	KeptPasswordKey = "bmc_unproven_password"

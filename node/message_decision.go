@@ -104,7 +104,7 @@ type Done struct {
 	Err          string      // error of the command or of the wait
 	LoginRefused bool        // with Err, ReadErr or Poll: the BMC has refused the login
 	Refused      *Refusal    // with LoginRefused: the driver's count; nil = it has not said
-	Demanded     bool        // TryPassword: the BMC demands a new password
+	Demanded     bool        // TryPassword, Verify: the BMC demands a new password
 	Twins        []string    // TryPassword: the keys of driver_info whose protocols have accepted the password too
 	Taken        bool        // with Err: the BMC has accepted the command
 	Unknown      bool        // with Err: the command may or may not have been executed

@@ -96,6 +96,7 @@ type Facts struct {
 	DrawsDeployments  bool            // the cluster's version allows DeploymentIDKey
 	NotesCopies       bool            // the cluster's version allows Node.Copies
 	KeepsPasswords    bool            // the cluster's version allows KeptPasswordKey
+	NotesDemands      bool            // the cluster's version allows PasswordDemandKey
 	SparesUpdates     bool            // the cluster's version allows Intent.SparesUpdate
 	TimesErrors       bool            // the cluster's version allows ErrorSince
 	ChangesPasswords  bool            // SetBMCPassword: the driver can

@@ -22,7 +22,7 @@ import (
 // keyLives says of each key of driver_internal_info whether clients see its value, and what a restore does with it (L6).
 var keyLives = map[[2]string]string{
 	{"shown", "kept"}: `agent_last_heartbeat agent_url agent_verify_ca agent_version allocated_ipmi_terminal_port
-		bmc_login_change bmc_login_key bmc_login_set_at bmc_unproven_key
+		bmc_login_change bmc_login_demand bmc_login_key bmc_login_set_at bmc_unproven_key
 		auto_discovered bmc_login_newer_than_file automatic_lessee automatic_lessee_instance bmc_updated_at cinder_attachments
 		claimed_media console_session deploy_boot_mode deployment_id detected_deploy_interface displaced_media
 		enrolled_in_use firmware_write_wait former_network_data glance_images hardware_manager_version

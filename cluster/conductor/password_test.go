@@ -343,6 +343,22 @@ func TestAnExpiredPasswordIsNotConfirmed(t *testing.T) {
 	})
 }
 
+func TestAVerificationThatMeetsADemandAdvisesANewPassword(t *testing.T) {
+	withPasswordRig(t, nil, func(r *guardRig) {
+		p := enrolled(r, 0, "redfish", nil)
+		advice := "x/advice?verb=provision&target=manage&node=" + p.name
+		p.bmc.SetForcedChange(true)
+		p.verify("enroll")
+		r.want(200, "GET", advice, "", "ferrite node bmc-password NODES")
+
+		p.succeeds()
+		p.bmc.SetPassword("another")
+		p.dropSessions()
+		p.verify("enroll")
+		r.want(200, "GET", advice, "", "ferrite node set NODES")
+	})
+}
+
 func TestTheCopyOfALoginChangesOnlyAfterItsOwnProof(t *testing.T) {
 	withPasswordRig(t, func(c *sim.Config) { c.BMCs = 3 }, func(r *guardRig) {
 		same := enrolled(r, 0, "redfish", ipmiInfo(r, 0))

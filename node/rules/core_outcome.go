@@ -49,6 +49,11 @@ func (s *step) onDone(m node.Done) (node.Decision, error) {
 // verifyDone ends manage from enroll (spec power.md section 8). A reading of "error" is a failure.
 func (s *step) verifyDone(m node.Done) (node.Decision, error) {
 	n := s.n
+	n.DriverInternalInfo = node.Without(n.DriverInternalInfo, node.PasswordDemandKey)
+	if m.Demanded && s.env.Facts.NotesDemands {
+		n.DriverInternalInfo = node.With(n.DriverInternalInfo, node.PasswordDemandKey, any(true))
+	}
+
 	cause := m.ReadErr
 	if cause == "" {
 		cause = m.Err

@@ -41,6 +41,9 @@ type Feature struct {
 // KeptPasswords stores a BMC's new password beyond a change that has failed. A member of 0.9.0 would leave it there after a later one.
 var KeptPasswords = Feature{Name: "keeping a BMC's unproven password", Needs: V8}
 
+// PasswordDemands stores that a verification has met a demand for a new password. A member of 0.9.0 would leave that there after a later one.
+var PasswordDemands = Feature{Name: "advising a new password after a verification", Needs: V8}
+
 // BMCMACs stores the MAC address of a BMC whose machine has no other identity. A member of 0.9.0 would drop it, and end a stop that
 // rests on it. A restore keeps it, like the machine's other values.
 var BMCMACs = Feature{Name: "telling equal machines apart by their BMCs' MAC addresses", Needs: V8}
@@ -70,7 +73,7 @@ var DeploymentURLs = Feature{Name: "ending the URL of a CD with its deployment",
 var LateCopies = Feature{Name: "waiting for a power command that may still land", Needs: V8}
 
 // features are those that need more than the Floor.
-var features = []Feature{BMCMACs, SignOuts, UnstatedCount, BrokenUpdates, ErrorTimes, KeyedRefusals, DeploymentURLs, LateCopies, KeptPasswords}
+var features = []Feature{BMCMACs, SignOuts, UnstatedCount, BrokenUpdates, ErrorTimes, KeyedRefusals, DeploymentURLs, LateCopies, KeptPasswords, PasswordDemands}
 
 // Has reports whether a cluster of this version may use a feature.
 func (v Version) Has(f Feature) bool { return v >= f.Needs }

@@ -111,7 +111,10 @@ func (o *Op) verify() (node.Done, bool) {
 		return node.Done{}, false
 	}
 	if err != nil {
-		return node.Done{ReadErr: o.withConductor(err), LoginRefused: errors.Is(err, bmc.ErrLogin), Refused: bmc.RefusalIn(err)}, true
+		return node.Done{
+			ReadErr: o.withConductor(err), LoginRefused: errors.Is(err, bmc.ErrLogin), Refused: bmc.RefusalIn(err),
+			Demanded: bmc.ContactOf(err) == health.DemandsPassword,
+		}, true
 	}
 	ctx, cancel := b.context(o.r.Waits)
 	defer cancel()

@@ -50,7 +50,7 @@ func ofState(n *node.Node) Step {
 	wasOffered := n.TargetProvisionState != node.Manageable && !n.Retired
 	switch state := n.ProvisionState; {
 	case state == node.Enroll && n.LastError != "":
-		return nextLogin
+		return afterVerification(n)
 	case state == node.DeployFailed && n.InUse():
 		return nextRebuildAgain
 	case state == node.DeployFailed, state == node.InspectFailed:
@@ -70,6 +70,14 @@ func ofState(n *node.Node) Step {
 	default:
 		return Step{}
 	}
+}
+
+// afterVerification returns the step for a node whose BMC has not passed it.
+func afterVerification(n *node.Node) Step {
+	if n.DriverInternalInfo[node.PasswordDemandKey] != nil {
+		return nextPassword
+	}
+	return nextLogin
 }
 
 // afterCommand returns the step after a request that changes no provision state.
@@ -129,7 +137,7 @@ func afterProvision(verb string, n *node.Node) Step {
 	case n.Maintenance && installs:
 		return forHolds(n, nextReason)
 	case state == node.Enroll && allowed && n.LastError != "":
-		return nextLogin
+		return afterVerification(n)
 	case allowed && (deploymentFailed || inspectionFailed):
 		return ofState(n)
 	case state == node.ErrorState && event == "delete":

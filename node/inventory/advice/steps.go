@@ -42,6 +42,11 @@ var (
 		Text:    "check the BMC's address; to correct its login",
 		Command: "ferrite node set NODES --bmc-user USER --bmc-password-file FILE",
 	}
+	nextPassword = Step{
+		Kind:    "password_demanded",
+		Text:    "the BMC demands a new password; verify it again after this",
+		Command: "ferrite node bmc-password NODES --key-file FILE",
+	}
 	nextLogs = Step{
 		Kind:    "try_again",
 		Text:    "correct the cause and try again; if the agent had started, its logs may help",
