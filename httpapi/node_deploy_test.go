@@ -167,3 +167,15 @@ func TestDeploymentNeedsOnlyIronicsAccessRules(t *testing.T) {
 	assert.Contains(t, c.want(403, "POST", sharedDeploy, body, c.limited(patch, "POST /v1/x/**")).text, "no access rule for PUT")
 	c.want(202, "POST", sharedDeploy, body, c.limited(patch, provision))
 }
+
+func TestAValueOfAnotherTypeIsRefusedInTheTermsOfJSON(t *testing.T) {
+	c := newImageCloud(t)
+	for member, want := range map[string]string{
+		`"ssh_keys":["ssh-ed25519 AAAA"]`: "ssh_keys has the wrong type: wanted string, found array.",
+		`"vlan":"7"`:                      "vlan has the wrong type: wanted integer, found string.",
+		`"installer":true`:                "installer has the wrong type: wanted object, found bool.",
+		`"installer":{"reinstall":1}`:     "installer.reinstall has the wrong type: wanted boolean, found number.",
+	} {
+		assert.Contains(t, c.want(400, "POST", sharedDeploy, `{"image":"os",`+member+`}`, c.as(sysAdmin)).text, want)
+	}
+}

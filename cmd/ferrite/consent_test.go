@@ -237,3 +237,13 @@ func TestOnlyAPersonOrAFlagBoundsAJob(t *testing.T) {
 	assert.Regexp(t, `(?s)^1\n.*Left out`, transcript("job retry --wait "+bounded))
 	assert.Regexp(t, `(?s)^0\n.*1 succeeded`, transcript("job retry --wait --expect-in-use 1 "+restated))
 }
+
+func TestADumbTerminalIsAskedBeforeADeletionAndAChangeOfManyNodes(t *testing.T) {
+	slow.Costly(t)
+	conductorWithNodes(t, 60)
+	for _, line := range []string{"node maintenance on n[1-60]", "node delete n1"} {
+		s := typeCommand(t, line)
+		s.question()
+		s.press("y\n").end(0)
+	}
+}

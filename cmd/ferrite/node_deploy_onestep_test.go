@@ -119,6 +119,7 @@ func TestDeploymentInOneStep(t *testing.T) {
 		require.NoError(t, err)
 		return n.InstanceInfo
 	}
+	assert.Contains(t, succeeds(t, "node logs n1"), "kept only after a failure", "its cleaning has succeeded")
 	const options = " --image a --ssh-key key.pub --root-disk sda --ip 192.0.2.7/24 --hostname {name}.example"
 	const row = `n1 +n1.example +/dev/sda \(\d+ GiB, .*\) +ssh debian@192.0.2.7\n`
 	assert.Regexp(t, row, succeeds(t, "node deploy n1 --dry-run"+options))

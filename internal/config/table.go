@@ -13,7 +13,7 @@ const (
 	noRing    = "placement is by rendezvous hashing over live members: there is no ring to set up"
 	noDB      = "conductors find each other by gossip, not by rows in a database"
 	noTool    = "IPMI is spoken in the process: no ipmitool is started"
-	later     = "accepted for later: the part that it belongs to is not built yet"
+	ownTiming = "Ferrite does not need it: the conductors time this work by themselves"
 )
 
 // Options are all settings: ours first, then Ironic's under their own names (spec power.md 10, takeover.md 8,
@@ -142,7 +142,7 @@ var Options = []Option{
 	{Key: "automatic_lessee", Kind: Bool, Default: "false", Reload: NextOperation, Help: "a deployment makes a project the lessee of a node that has none, until undeploy (default: on if automatic_lessee_source is set)"},
 	{Key: "automatic_lessee_source", Kind: Enum, Default: "instance", Allowed: []string{"instance", "request", "none"}, Reload: NextOperation, Help: "that project is project_id in instance_info, as Nova sets it, or the one of the caller's token"},
 	{Key: "graceful_shutdown_timeout", Kind: Duration, Default: "60s", Min: "0", Reload: AtTheEnd, Help: "how long the shutdown after SIGTERM may take"},
-	{Key: "drain_shutdown_timeout", Kind: Duration, Default: "1800s", Min: "0", Zero: "no limit", Help: "the same for a drain", Note: later},
+	{Key: "drain_shutdown_timeout", Kind: Duration, Default: "1800s", Min: "0", Zero: "no limit", Help: "the same for a drain", Note: ownTiming},
 	{Key: "bulk_jobs_per_project", Kind: Int, Default: "32", Min: "1", Help: "bulk jobs that one project may run at once"},
 	{Key: "bulk_job_retention", Kind: Duration, Default: "168h", Min: "1m", Help: "how long a finished bulk job and its results are kept"},
 	{Key: "node_timeline_max_entries", Kind: Int, Default: "64", Min: "0", Zero: "none", Help: "changes kept in a node's timeline"},
@@ -234,8 +234,8 @@ var Options = []Option{
 	{Key: "hash_ring_reset_interval", Kind: Duration, Default: "15s", Min: "0", Help: "age of the hash ring", Note: noRing},
 	{Key: "hash_partition_exponent", Kind: Int, Default: "5", Min: "0", Help: "partitions of the hash ring", Note: noRing},
 	{Key: "hash_ring_algorithm", Kind: String, Default: "md5", Help: "hash of the ring", Note: noRing},
-	{Key: "check_provision_state_interval", Kind: Duration, Default: "60s", Min: "0", Help: "how often callbacks are checked for timeouts", Note: later},
-	{Key: "check_rescue_state_interval", Kind: Duration, Default: "60s", Min: "0", Help: "the same for rescue", Note: later},
+	{Key: "check_provision_state_interval", Kind: Duration, Default: "60s", Min: "0", Help: "how often callbacks are checked for timeouts", Note: ownTiming},
+	{Key: "check_rescue_state_interval", Kind: Duration, Default: "60s", Min: "0", Help: "the same for rescue", Note: ownTiming},
 	{Key: "check_allocations_interval", Kind: Duration, Default: "60s", Min: "0", Help: "how often unfinished allocations are looked for", Note: "they are resumed at once"},
 	{Key: "conductor_cleanup_interval", Kind: Duration, Default: "86400s", Min: "0", Help: "how often dead conductors' rows are deleted", Note: noDB},
 	{Key: "conductor_cleanup_timeout", Kind: Duration, Default: "1209600s", Min: "0", Help: "silence before such a row is deleted", Note: noDB},
@@ -372,9 +372,9 @@ var Options = []Option{
 	{Key: "sensor_data.enable_for_conductor", Kind: Bool, Default: "true", Help: "send some of the conductor's own metrics under Ironic's names (ironic.metrics); all are at /metrics"},
 	{Key: "sensor_data.data_types", Kind: List, Default: "ALL", Help: "types of sensors to send, by the first word of their name (Temperature, Fan, Power)"},
 	{Key: "oslo_messaging_notifications.topics", Kind: List, Default: "notifications", Help: "prefixes of the NATS subjects for sensor data"},
-	{Key: "cache_clean_up_interval", Kind: Duration, Default: "3600s", Min: "0", Help: "how often cached images are thinned out", Note: later},
+	{Key: "cache_clean_up_interval", Kind: Duration, Default: "3600s", Min: "0", Help: "how often cached images are thinned out", Note: ownTiming},
 	{Key: "pxe.boot_retry_timeout", Kind: Duration, Default: "0", Min: "0", Zero: "no retry", Help: "how long a ramdisk may take to call back before the node is booted again", Reload: NextRequest},
-	{Key: "pxe.boot_retry_check_interval", Kind: Duration, Default: "90s", Min: "0", Help: "how often that is checked", Note: later},
+	{Key: "pxe.boot_retry_check_interval", Kind: Duration, Default: "90s", Min: "0", Help: "how often that is checked", Note: ownTiming},
 	{Key: "bmc_shards", Kind: Int, Default: "0", Min: "0", Zero: "one per two cores, at most two", Help: "workers of the IPMI engine, each with four UDP sockets"},
 }
 

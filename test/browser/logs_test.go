@@ -20,7 +20,7 @@ func TestAFailureLinksToTheRamdisksLogs(t *testing.T) {
 	n := s.call("POST", "nodes", map[string]any{"name": "n1", "driver": "fake-hardware", "inspect_interface": "agent"})
 	s.call("POST", "ports", map[string]any{"node_uuid": n["uuid"], "address": mac})
 	p := browse(t, s.url()+"/ui/#node=n1&tab=logs")
-	p.sees("main", "No ramdisk logs were found")
+	p.sees("main", "No ramdisk logs were found. By default, they are kept only after a failure")
 	p.click("Events")
 	for _, move := range [][2]string{{"manage", "manageable"}, {"inspect", "inspect wait"}} {
 		s.call("PUT", "nodes/n1/states/provision", map[string]any{"target": move[0]})

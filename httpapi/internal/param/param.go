@@ -8,9 +8,11 @@ package param
 import (
 	"bytes"
 	"encoding/json"
+	"errors"
 	"fmt"
 	"maps"
 	"math"
+	"reflect"
 	"slices"
 	"strings"
 	"time"
@@ -99,10 +101,32 @@ func DecodeKnown(what string, body []byte, to any) error {
 	}
 	d := json.NewDecoder(bytes.NewReader(body))
 	d.DisallowUnknownFields()
-	if err := d.Decode(to); err != nil {
-		return invalid("Invalid %s: %.200s.", what, err)
+	err := d.Decode(to)
+	if wrong, ok := errors.AsType[*json.UnmarshalTypeError](err); ok {
+		return invalid("Invalid %s: %.100s has the wrong type: wanted %s, found %.40s.", what, wrong.Field, jsonType(wrong.Type), wrong.Value)
+	}
+	if err != nil {
+		return invalid("Invalid %s: %.200s.", what, strings.TrimPrefix(err.Error(), "json: "))
 	}
 	return nil
+}
+
+// jsonType names a type as JSON Schema does.
+func jsonType(t reflect.Type) string {
+	switch zero := reflect.Zero(t); {
+	case t.Kind() == reflect.String, t == reflect.TypeFor[[]byte]():
+		return "string"
+	case t.Kind() == reflect.Bool:
+		return "boolean"
+	case t.Kind() == reflect.Slice:
+		return "array"
+	case zero.CanInt(), zero.CanUint():
+		return "integer"
+	case zero.CanFloat():
+		return "number"
+	default:
+		return "object"
+	}
 }
 
 // TooNew refuses an argument that the microversion of its request does not have.

@@ -50,7 +50,10 @@ export function RamdiskLogs({ uuid, version }: { uuid: string; version: unknown 
         </p>
       ))}
       {data && !shown && (
-        <p class="note">No ramdisk logs were found. An agent that never reached a conductor leaves none: look at the console.</p>
+        <p class="note">
+          No ramdisk logs were found. By default, they are kept only after a failure. If the work has failed, look at the console: an agent
+          that never reached a conductor leaves none.
+        </p>
       )}
       {shown && (
         <nav class="buttons log-choices" aria-label="Kept logs">

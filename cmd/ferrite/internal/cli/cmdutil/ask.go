@@ -7,7 +7,6 @@ import (
 	"bufio"
 	"errors"
 	"fmt"
-	"io"
 	"strings"
 
 	"github.com/spf13/cobra"
@@ -25,8 +24,7 @@ func Confirm(c *cobra.Command, yes bool, question string) error {
 
 // Ask returns an error unless the user answers yes. Without a terminal the error gives the reason for the question.
 func Ask(c *cobra.Command, question, reason string) error {
-	in, _ := c.InOrStdin().(io.Writer)
-	if !ui.IsTerminal(in) || !ui.IsTerminal(c.ErrOrStderr()) {
+	if !ui.CanAnswer(c.InOrStdin(), c.ErrOrStderr()) {
 		return Usagef("%s: add --yes to confirm (there is no terminal to ask on)", reason)
 	}
 	return Prompt(c, question)

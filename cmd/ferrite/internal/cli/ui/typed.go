@@ -13,16 +13,22 @@ import (
 	"golang.org/x/term"
 )
 
+// CanAnswer reports whether a question reaches a terminal, even a dumb one, and its answer comes from one.
+func CanAnswer(in io.Reader, errs io.Writer) bool {
+	input, _ := in.(io.Writer)
+	return term.IsTerminal(descriptor(input)) && term.IsTerminal(descriptor(errs))
+}
+
 // Typed reports whether a person has typed this command and can answer it. Its input and errors must be a terminal, and it must
 // lead the process group in the foreground: an interactive shell gives each command a group, while a script keeps its commands in its own.
 func Typed(in io.Reader, errs io.Writer) bool {
-	input, _ := in.(io.Writer)
-	if !term.IsTerminal(descriptor(input)) || !term.IsTerminal(descriptor(errs)) {
+	if !CanAnswer(in, errs) {
 		return false
 	}
 	if sudo, ok := outerSudo(); ok { // sudo makes a new group or not, by its settings and regardless of who has started it
 		return sudo.group == sudo.id && sudo.foreground == sudo.id
 	}
+	input, _ := in.(io.Writer)
 	foreground, err := unix.IoctlGetInt(descriptor(input), unix.TIOCGPGRP)
 	return err == nil && foreground == os.Getpid() && unix.Getpgrp() == os.Getpid()
 }

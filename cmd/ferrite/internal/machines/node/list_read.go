@@ -65,6 +65,9 @@ func (l *listing) read(ctx context.Context, show []string, fn func(item) error) 
 	if err != nil {
 		return err
 	}
+	if l.names != nil { // the fleet's columns have children without being asked
+		q.Filter = map[string]string{"include_children": "true"}
+	}
 	for raw, err := range l.api.RawNodes(ctx, q) {
 		if err != nil {
 			return explainField(err)

@@ -91,7 +91,8 @@ func (l *logsCommand) printList(out io.Writer, ident string, list client.Ramdisk
 		return ui.Print(out, list, l.output)
 	}
 	if len(list.Logs) == 0 {
-		_, err := fmt.Fprintf(out, "No ramdisk logs of %s were found. An agent that never reached a conductor leaves none: check the machine's console.\n", ident)
+		_, err := fmt.Fprintf(out, "No ramdisk logs of %s were found. By default, they are kept only after a failure (agent.deploy_logs_collect).\n"+
+			"If the work has failed, check the machine's console: an agent that never reached a conductor leaves none.\n", ident)
 		return err
 	}
 	w, colour := ui.NewTable("ID", "Time (UTC)", "Flow", "Result", "Conductor", "Files", "Size", "Problem"), ui.PaletteFor(out)
