@@ -29,6 +29,7 @@ const DefaultVersion = "1.89"
 const (
 	headerExtensions = "Ferrite-Extensions"
 	headerCallersID  = "X-Openstack-Request-Id"
+	headerAsOf       = "Ferrite-As-Of"
 	headerBatch      = "Ferrite-Batch"
 	headerSelected   = "Ferrite-Selected-By"
 	headerStale      = "Ferrite-Stale"
@@ -166,7 +167,7 @@ func (c *Client) IfMatch(etag string) *Client {
 }
 
 // InBatch returns a client whose requests say that they go to many nodes. Setting maintenance then keeps earlier reasons, and ending
-// it gives status 409 if the machine may be in use. Ironic ignores that.
+// it gives status 409 if the machine may be in use. So does a reboot of a machine that is off and in maintenance. Ironic ignores that.
 func (c *Client) InBatch() *Client {
 	many := *c
 	many.batch = true
@@ -269,6 +270,9 @@ func (c *Client) once(ctx context.Context, method, path string, body []byte, out
 	}
 	if c.batch {
 		q.Header.Set(headerBatch, "1")
+	}
+	if planned, _ := ctx.Value(asOfKey{}).(string); planned != "" {
+		q.Header.Set(headerAsOf, planned)
 	}
 	if c.selected != "" {
 		q.Header.Set(headerSelected, url.PathEscape(c.selected))

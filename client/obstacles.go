@@ -32,6 +32,19 @@ type Obstacle struct {
 	// Stops has the requests that it stops whatever their arguments are. Of the provision requests, it has only those that the node's
 	// state allows. It is empty in a plan.
 	Stops []StoppedRequest `json:"stops,omitempty"`
+
+	// Causes has those of the node's own obstacle "maintenance", the oldest one first. It is empty in a plan.
+	Causes []MaintenanceCause `json:"causes,omitempty"`
+}
+
+// MaintenanceCause is one of the things that keep a node in maintenance.
+type MaintenanceCause struct {
+	// Kind is "batch" for a reason that was added, and "operator" for that of Ironic's request. A conductor sets "power_failure",
+	// "failed_step", "guard" and "may_be_in_use".
+	Kind   string `json:"kind"`
+	Title  string `json:"title"`            // the kind, for people
+	Author string `json:"author,omitempty"` // the user who has added it; "" = it is not known, or the caller may not read the timeline
+	Reason string `json:"reason"`           // "" = it has none, or the caller may not read it
 }
 
 // StoppedRequest names a request as a JobRequest does.

@@ -17,6 +17,9 @@ type Plan struct {
 	Lost    int `json:"lost"`    // machines in use whose instance ends, whose node is deleted, or whose disks change
 	Running int `json:"running"` // running systems that lose power or are rebooted
 
+	// AsOf is the last provision_updated_at among the nodes, for the function AsOf. A conductor of 0.9.0 leaves it empty.
+	AsOf string `json:"as_of"`
+
 	// DestroysData says that an instance ends, or that a disk of any machine is or may be erased or written.
 	DestroysData bool `json:"destroys_data"`
 
@@ -42,10 +45,11 @@ type PlanNotice struct {
 
 // PlanText is a plan in whole sentences. They say "would" for a dry run, and "will" otherwise. Show them as text.
 type PlanText struct {
-	Summary string     `json:"summary,omitempty"` // counts the machines that lose something, if there are several
+	Summary string     `json:"summary,omitempty"` // counts the machines that lose something or start, if there are several
 	Losses  []PlanLoss `json:"losses"`            // one for each group that loses something, the heaviest first
 	Rest    []string   `json:"rest,omitempty"`    // sums up the losses that are Folded
-	Spared  []string   `json:"spared,omitempty"`  // names the nodes that lose nothing
+	Started string     `json:"started,omitempty"` // names the machines that a power request starts
+	Spared  []string   `json:"spared,omitempty"`  // names the other nodes that lose nothing
 	Refused string     `json:"refused,omitempty"` // names the nodes that would refuse
 }
 
@@ -66,6 +70,7 @@ type PlanGroup struct {
 	Lost         bool `json:"lost"`
 	StopsSystem  bool `json:"stops_system"`
 	DestroysData bool `json:"destroys_data"`
+	Starts       bool `json:"starts,omitempty"` // a power request starts a machine that is not known to run
 
 	// DisksKnown says that Disks lists the machine's disks. It is false without an inventory, for a caller who may not read it, and
 	// for a request that touches no disk.
@@ -114,6 +119,14 @@ type PlanDisk struct {
 type PlanMember struct {
 	Node    string   `json:"node"`
 	Serials []string `json:"serials"` // in the order of the group's Disks
+}
+
+type asOfKey struct{}
+
+// AsOf returns a context whose requests harm only the instances that a plan has shown. planned is Plan.AsOf; "" = any instance.
+// A power, provision or delete request that meets a newer one gets status 409. So does a new job, which needs ExpectInUse too.
+func AsOf(ctx context.Context, planned string) context.Context {
+	return context.WithValue(ctx, asOfKey{}, planned)
 }
 
 const planPath = "/v1/x/plan"

@@ -53,7 +53,7 @@ func clearMaintenance(r *request) error {
 
 // endReason is POST /v1/x/nodes/{node}/maintenance/end.
 func endReason(r *request) error {
-	args, err := r.arguments("reason", ops.EvenIfInUseArg)
+	args, err := r.arguments("reason", "kind", ops.EvenIfInUseArg)
 	if err != nil {
 		return err
 	}
@@ -67,6 +67,14 @@ func endReason(r *request) error {
 	}
 
 	m := ops.MaintenanceEnd(r.ctx.PostBody())
+	if args["kind"] != nil {
+		m.Only, err = ops.CauseOf(n, node.HoldKind(node.Text(args["kind"])), reason, m.EvenIfInUse)
+		if err != nil {
+			return err
+		}
+		return r.submit(n, m, http.StatusAccepted)
+	}
+
 	m.Only = n.ReasonNamed(reason)
 	endsNothing := len(n.HoldsAfter(m)) == len(n.Holds())
 	if endsNothing {

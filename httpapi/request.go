@@ -67,6 +67,7 @@ type request struct {
 	page         *listcache.LastPage // of a tagged list of nodes
 	parts        [][]byte            // the body of the answer, if it is sent as immutable parts
 	precondition node.Precondition   // of If-Match
+	asOf         *time.Time          // of headerAsOf; nil = there is none
 	untracked    string              // a field of its selector that can change without a commit of a node or a baseline; "" = none
 	unchanged    bool                // a heartbeat without news, or a plan: it gets no audit line
 }

@@ -5,6 +5,7 @@ package httpapi
 
 import (
 	"context"
+	"time"
 
 	"ferrite/httpapi/internal/ops"
 	"ferrite/httpapi/internal/ops/namedimages"
@@ -24,7 +25,24 @@ func (s *Server) newSite() *ops.Site {
 
 // caller returns the sender of the request, for package ops.
 func (r *request) caller() ops.Caller {
-	return ops.Caller{Site: r.s.site, Origin: requestOrigin{r}, From: r.sender(), Who: r.who, Facts: r.facts, Token: r.token, Calls: r.calls, Meta: r.meta()}
+	return ops.Caller{Site: r.s.site, Origin: requestOrigin{r}, From: r.sender(), Who: r.who, Facts: r.facts, Token: r.token, Calls: r.calls, Meta: r.meta(), AsOf: r.asOf}
+}
+
+// headerAsOf has the as_of of the plan that a person has confirmed.
+const headerAsOf = "Ferrite-As-Of"
+
+// readAsOf sets r.asOf if the request has that header.
+func (r *request) readAsOf() error {
+	values := r.ctx.Request.Header.PeekAll(headerAsOf)
+	if len(values) == 0 {
+		return nil
+	}
+	planned, err := time.Parse(time.RFC3339Nano, string(values[0]))
+	if err != nil {
+		return invalid("Invalid %s: wanted the as_of of a plan, found %.80q.", headerAsOf, values[0])
+	}
+	r.asOf = &planned
+	return nil
 }
 
 func (r *request) sender() ops.Sender {

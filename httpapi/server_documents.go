@@ -92,6 +92,13 @@ func (t *route) described() openapi.Operation {
 	if strings.Contains(t.path, "/maintenance") || t.name() == "PATCH /v1/nodes/{node}" {
 		doc = doc.Takes(headerBatch, headerSelected)
 	}
+	if strings.HasSuffix(t.path, "/states/power") {
+		doc = doc.Takes(headerBatch)
+	}
+	mayHarm := t.keyed && t.path != "/allocations" || t.name() == "DELETE /v1/nodes/{node}"
+	if mayHarm {
+		doc = doc.Takes(headerAsOf)
+	}
 	if t.method != get && t.versioned() != nil {
 		doc = doc.Takes("If-Match")
 	}

@@ -74,7 +74,7 @@ func (s *Server) finish(r *request, start time.Time) {
 		r.body = nil
 	}
 	r.ctx, r.route, r.conn, r.page = nil, nil, nil, nil
-	r.key, r.receipt = nil, nil
+	r.key, r.receipt, r.asOf = nil, nil, nil
 	s.requests.Put(r)
 }
 
@@ -182,7 +182,7 @@ func (r *request) handle() (err error) {
 	if !r.ctx.IsGet() && r.conn.Abandoned() {
 		return errAbandoned
 	}
-	if err := r.checkIfMatch(); err != nil {
+	if err := cmp.Or(r.readAsOf(), r.checkIfMatch()); err != nil {
 		return err
 	}
 	return r.route.handle(r)

@@ -70,6 +70,25 @@ func (n *Node) WayOn() string {
 	return ` The action "abort" makes the node active again.`
 }
 
+// StateRefusesPower reports whether the node's state rules out every power request.
+func (n *Node) StateRefusesPower() bool {
+	return n.ProvisionState == Cleaning || n.ProvisionState == CleanWait
+}
+
+// AbortSwitchesOff reports whether "abort" is the way to a power target that the node's state rules out.
+// Nobody is advised to break off a flow that writes firmware.
+func (n *Node) AbortSwitchesOff(target PowerState) bool {
+	return n.StateRefusesPower() && target.Final() == PowerOff && n.BMCBusy() == ""
+}
+
+// WayToPower is what follows the refusal of a power request for the node's state; "" = it can only wait.
+func (n *Node) WayToPower(target PowerState) string {
+	if !n.AbortSwitchesOff(target) {
+		return ""
+	}
+	return ` The action "abort" ends a cleaning in state "clean wait", and switches the machine off.`
+}
+
 // Allows reports whether the node's state allows a request.
 func (n *Node) Allows(m SetProvision) bool {
 	_, legal := Next(n.ProvisionState, m.Event())

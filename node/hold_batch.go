@@ -11,9 +11,12 @@ import (
 	"ferrite/internal/errcode"
 )
 
-// RefusesInBatch returns the refusal of a request that is one of many. It may neither bring one reason too many, nor end the hold
-// "may be in use" without saying so.
+// RefusesInBatch returns the refusal of a request that is one of many. It may not bring one reason too many, end the hold
+// "may be in use" without saying so, or start a machine under repair by a reboot.
 func (n *Node) RefusesInBatch(m Msg) error {
+	if m, ok := m.(SetPower); ok && m.Target.IsReboot() {
+		return n.refusesReboot(m)
+	}
 	if m, ok := m.(SetMaintenance); ok && m.On && !m.Suspect {
 		return n.refusesReason(m)
 	}
@@ -30,6 +33,14 @@ func (n *Node) RefusesEnd(m Msg) error {
 	default:
 		return nil
 	}
+}
+
+func (n *Node) refusesReboot(m SetPower) error {
+	if !n.Maintenance || n.PowerState != PowerOff {
+		return nil
+	}
+	return Refuse(m.MsgName(), n, Conflict, "The machine is off and in maintenance, so a reboot of several nodes leaves it alone. "+
+		"To start it, request a power-on.").WithCode(errcode.Maintenance)
 }
 
 func (n *Node) refusesReason(m SetMaintenance) error {

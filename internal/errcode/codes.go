@@ -53,7 +53,7 @@ var (
 	JobExists          = define("job_exists", No, "A job with this UUID was started before.")
 	NoInterval         = define("no_interval", No, "Nothing was started: waves that restart machines in use need an interval.")
 	TooManyJobs        = define("too_many_jobs", Later, "As many jobs run as the limits allow.")
-	InUseExceeded      = define("in_use_exceeded", No, "Nothing was started: more machines are in use than expected.")
+	InUseExceeded      = define("in_use_exceeded", No, "Nothing was started: more machines are in use than expected, or an instance is newer than the plan that was confirmed.")
 )
 
 // The protections of a machine. These codes are the values of gate.Kind, which the API shows as the kinds of obstacles.

@@ -19,8 +19,8 @@ import (
 // release before that dropped the field when it rewrote a job.
 const countedTerm = "\nexpect_in_use=counted"
 
-// request returns the message that the job sends to each node, as far as protection.HarmOf reads it; nil = it harms none.
-func (s *JobSpec) request() node.Msg {
+// Request returns the message that the job sends to each node, as far as protection.HarmOf reads it; nil = it harms none.
+func (s *JobSpec) Request() node.Msg {
 	switch {
 	case s.UpdatesFirmware():
 		return node.SetProvision{Verb: "service"}
@@ -37,11 +37,11 @@ func (s *JobSpec) request() node.Msg {
 
 // Loses reports whether the job's request would stop, tear down or delete a machine in use. These are the machines that ExpectInUse counts.
 func (s *JobSpec) Loses(n *node.Node) bool {
-	return protection.HarmOf(n, s.request(), nil) != gate.Harmless
+	return protection.HarmOf(n, s.Request(), nil) != gate.Harmless
 }
 
 // mayHarm reports whether the job's request can harm any machine in use.
-func (s *JobSpec) mayHarm() bool { return node.DeclaredActs(s.request()).Harm() != gate.Harmless }
+func (s *JobSpec) mayHarm() bool { return node.DeclaredActs(s.Request()).Harm() != gate.Harmless }
 
 // Counted reports whether the job may lose only the machines that CountInUse has recorded.
 func (s *JobSpec) Counted() bool { return strings.HasSuffix(s.Selector, countedTerm) }

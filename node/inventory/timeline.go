@@ -6,6 +6,7 @@ package inventory
 import (
 	"cmp"
 	"fmt"
+	"slices"
 	"strings"
 	"time"
 
@@ -19,7 +20,7 @@ const (
 	EventOperation   = "operation"   // an operation started, reached a phase or ended
 	EventProvision   = "provision"   // the provision state changed
 	EventPower       = "power"       // the power state changed
-	EventMaintenance = "maintenance" // maintenance was set or cleared
+	EventMaintenance = "maintenance" // maintenance was set or cleared, or a request has changed its causes
 	EventBMC         = "bmc"         // the BMC failed, recovered, or confirmed a corrected power state
 	EventTakeover    = "takeover"    // another conductor process claimed the node
 	EventHistory     = "history"     // an entry of the node's history; merged in when the timeline is read
@@ -77,6 +78,7 @@ func Timeline(old, next *node.Node, meta node.Meta, m node.Msg, now time.Time) *
 	t.transition(EventProvision, string(old.ProvisionState), string(next.ProvisionState), "")
 	t.transition(EventPower, string(old.PowerState), string(next.PowerState), "")
 	t.transition(EventMaintenance, onOff(old.Maintenance), onOff(next.Maintenance), next.MaintenanceReason)
+	t.causes(old, next, m)
 	t.operation(old, next)
 	if len(t.Events) == 0 {
 		return nil
@@ -95,6 +97,21 @@ func (t *TimelineRecord) transition(kind, from, to, reason string) {
 	if from != to {
 		t.add(TimelineEvent{Kind: kind, From: from, To: to, Text: reason})
 	}
+}
+
+// causes records a request that changes the causes of a maintenance which goes on.
+func (t *TimelineRecord) causes(old, next *node.Node, m node.Msg) {
+	request, requested := m.(node.SetMaintenance)
+	goesOn := old.Maintenance && next.Maintenance
+	if !requested || !goesOn || slices.Equal(old.Holds(), next.Holds()) {
+		return
+	}
+
+	text := "new reason: " + cmp.Or(request.Reason, "none given")
+	if !request.On && request.Only != nil {
+		text = "ended: " + cmp.Or(request.Only.Fault, strings.Join(request.Only.Texts, "; "), "one of its causes")
+	}
+	t.add(TimelineEvent{Kind: EventMaintenance, Text: text})
 }
 
 func (t *TimelineRecord) takeover(old, next *node.Node) {

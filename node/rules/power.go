@@ -41,8 +41,10 @@ func (s *step) onSetPower(m node.SetPower) (node.Decision, error) {
 	if m.Target.Final() == node.PowerUnknown {
 		return s.d, node.Refuse(op, n, node.Invalid, "Invalid power state %q: wanted one of 'power on', 'power off', 'rebooting', 'soft power off', 'soft rebooting'.", m.Target)
 	}
-	if n.ProvisionState == node.Cleaning || n.ProvisionState == node.CleanWait {
-		return s.d, wrongState(op, n, string(m.Target))
+	if n.StateRefusesPower() {
+		refusal := wrongState(op, n, string(m.Target))
+		refusal.Text += n.WayToPower(m.Target)
+		return s.d, refusal
 	}
 	if err := s.locked(op); err != nil {
 		return s.d, err

@@ -145,5 +145,25 @@ func (w *work) admit(job *inventory.Job, targets []inventory.JobTarget, args map
 	if err := w.s.bindToSeen(&job.Spec, args, targets, machines); err != nil {
 		return nil, err
 	}
+	if err := w.checkShown(job.Spec, targets); err != nil {
+		return nil, err
+	}
 	return &Draft{job, w.body, arrange(w.c, &job.Spec, targets)}, nil
+}
+
+// checkShown refuses a job that would harm an instance that is newer than its creator's plan. It follows the count of machines in use,
+// which spares those that change later (J7).
+func (w *work) checkShown(spec inventory.JobSpec, targets []inventory.JobTarget) error {
+	if w.c.AsOf == nil {
+		return nil
+	}
+	if spec.ExpectInUse == nil {
+		return invalid("A job that is bound to a plan needs expect_in_use: give it the plan's in_use.")
+	}
+	for _, n := range w.findAll(targets) {
+		if err := w.c.CheckShown(n, spec.Request()); err != nil {
+			return err
+		}
+	}
+	return nil
 }

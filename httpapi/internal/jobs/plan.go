@@ -7,6 +7,7 @@ import (
 	"cmp"
 	"context"
 	"slices"
+	"time"
 
 	"ferrite/httpapi/internal/loss"
 	"ferrite/httpapi/internal/obstacle"
@@ -42,6 +43,7 @@ func (s *Service) Plan(c ops.Caller, args map[string]any) (*loss.Plan, error) {
 	if err != nil {
 		return nil, err
 	}
+	w.batch = isBatch(w.spec, len(targets), false)
 	plan, err := w.plan(targets)
 	if err != nil {
 		return nil, err
@@ -82,6 +84,7 @@ func (s *Service) PlanOf(c ops.Caller, job *inventory.Job, states []inventory.It
 	for i, x := range results {
 		targets[i] = x.JobTarget
 	}
+	w.batch = isBatch(job.Spec, job.Total, job.RetryOf != "" || len(states) > 0)
 	return w.plan(targets)
 }
 
@@ -97,11 +100,15 @@ func (w work) plan(targets []inventory.JobTarget) (*loss.Plan, error) {
 	var family loss.Family
 	var all loss.Folder
 	var lost, erased int
+	var asOf time.Time
 	for i, t := range targets {
 		n := w.find(t.UUID)
 		if n == nil {
 			all.Add(t.Name, t.UUID, false, loss.Refused(nil, "There is no such node."))
 			continue
+		}
+		if n.ProvisionUpdatedAt.After(asOf) {
+			asOf = n.ProvisionUpdatedAt
 		}
 		l, err := w.of(n)
 		if err != nil {
@@ -124,6 +131,7 @@ func (w work) plan(targets []inventory.JobTarget) (*loss.Plan, error) {
 	}
 	family.AddTo(&all)
 	plan := all.Plan()
+	plan.AsOf = asOf.UTC().Format(time.RFC3339Nano)
 	plan.Word(w.spec.Target, w.spec.DryRun)
 	plan.Warnings = append(plan.Warnings, w.s.TeardownWarnings(lost, erased, w.c.Who)...)
 	if err := w.checkReason(targets); err != nil {

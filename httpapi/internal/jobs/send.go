@@ -52,7 +52,8 @@ func (s *Service) Send(ctx context.Context, job *inventory.Job, body string, tar
 		o.Tell("project", c.Who.Project)
 	}
 	c.Meta = s.Site.MetaOf(from, c.Who, "")
-	c.Meta.Minor, c.Meta.Rank, c.Meta.Batch, c.Meta.Ticket, c.Meta.DryRun = wire.MaxMinor, node.RankBulk, true, ticket, job.Spec.DryRun
+	c.Meta.Minor, c.Meta.Rank, c.Meta.Ticket, c.Meta.DryRun = wire.MaxMinor, node.RankBulk, ticket, job.Spec.DryRun
+	c.Meta.Batch = isBatch(job.Spec, job.Total, job.RetryOf != "")
 	r := nodeRequest{s.work(ctx, c, job.Spec, body), o, target}
 
 	defer func() {

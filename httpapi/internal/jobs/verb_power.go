@@ -6,6 +6,7 @@ package jobs
 import (
 	"cmp"
 	"context"
+	"fmt"
 	"slices"
 	"sync"
 	"time"
@@ -53,7 +54,26 @@ func sendPower(r nodeRequest, n *node.Node) error {
 	return r.c.SetPower(r.ctx, n, node.PowerState(target), args)
 }
 
-func (w work) ofPower(n *node.Node) (loss.Loss, error) { return w.ofCommand(n, w.power), nil }
+// isBatch reports whether the requests of a job are some of many (G3). A power job for one node stands for Ironic's request, also as
+// its dry run, unless it retries what is left of another job.
+func isBatch(spec inventory.JobSpec, nodes int, retries bool) bool {
+	return spec.Verb != inventory.JobPower || nodes > 1 || retries
+}
+
+func (w work) ofPower(n *node.Node) (loss.Loss, error) {
+	target := w.power.Target
+	if n.StateRefusesPower() {
+		return loss.Refused(n, fmt.Sprintf("The action %q cannot be performed in state %q.", target, n.ProvisionState)+n.WayToPower(target)), nil
+	}
+	if err := n.RefusesInBatch(w.power); err != nil && w.batch {
+		return loss.Loss{}, err
+	}
+
+	l := w.ofCommand(n, w.power)
+	runs := l.StopsSystem || n.PowerState == node.PowerOn
+	l.Starts = l.Refusal == "" && target.Final() == node.PowerOn && !runs
+	return l, nil
+}
 
 // Bounds of the questions that a dry run puts to BMCs.
 const (

@@ -26,6 +26,8 @@ type work struct {
 	body string
 	verb Verb
 
+	batch bool // for plans: see isBatch
+
 	// For plans; read sets them.
 	args       map[string]any    // the body of a power or provision request
 	power      node.SetPower     // of a power job

@@ -34,6 +34,7 @@ type Plan struct {
 	InUse        int      `json:"in_use"`
 	Lost         int      `json:"lost"`
 	Running      int      `json:"running"`
+	AsOf         string   `json:"as_of"`
 	DestroysData bool     `json:"destroys_data"`
 	Groups       []*Group `json:"groups"`
 	Warnings     []string `json:"warnings"`

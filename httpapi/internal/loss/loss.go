@@ -37,6 +37,7 @@ type Loss struct {
 	Lost         bool `json:"lost"`
 	StopsSystem  bool `json:"stops_system"`
 	DestroysData bool `json:"destroys_data"`
+	Starts       bool `json:"starts,omitempty"`
 
 	DisksKnown         bool   `json:"disks_known"`
 	Disks              []Disk `json:"disks"`

@@ -39,7 +39,7 @@ func (p *Plan) Word(target string, dryRun bool) {
 	groups := make([]plantext.Group, len(p.Groups))
 	for k, g := range p.Groups {
 		groups[k] = plantext.Group{
-			Nodes: g.Nodes, Count: g.Count, Refused: g.Refusal != "", Unchanged: g.Unchanged,
+			Nodes: g.Nodes, Count: g.Count, Refused: g.Refusal != "", Unchanged: g.Unchanged, Starts: g.Starts,
 			InUse: g.InUse, Lost: g.Lost, StopsSystem: g.StopsSystem, DestroysData: g.DestroysData,
 			ErasesUnknownDisks: g.ErasesUnknownDisks, Firmware: g.Firmware, Image: g.Image, Installer: g.installer, Resets: g.resets,
 		}

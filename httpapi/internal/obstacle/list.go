@@ -34,6 +34,11 @@ func (v *Viewer) List(n *node.Node) List {
 	if len(protections) > 0 {
 		list.Obstacles, list.Omitted = v.explainAll(protections, v.usualWork(n))
 	}
+	for i, o := range list.Obstacles {
+		if o.Kind == gate.Maintenance && o.Node == "" {
+			list.Obstacles[i].Causes = v.causes(n)
+		}
+	}
 	if n.Intent != nil {
 		list.Obstacles = append(list.Obstacles, v.lock(n))
 	}

@@ -35,6 +35,7 @@ type Obstacle struct {
 	Ends    string    `json:"ends"`
 	Command string    `json:"command,omitempty"`
 	Stops   []Request `json:"stops,omitempty"`
+	Causes  []Cause   `json:"causes,omitempty"`
 
 	source protection.Protection
 }

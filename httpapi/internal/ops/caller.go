@@ -19,6 +19,7 @@ import (
 	"ferrite/httpapi/policy"
 	"ferrite/internal/openstack/keystone"
 	"ferrite/node"
+	"ferrite/node/gate"
 	"ferrite/node/inventory/selector"
 	"ferrite/persistence"
 )
@@ -80,6 +81,8 @@ type Caller struct {
 	Calls keystone.AccessRules // that the token is limited to
 	Meta  node.Meta            // goes with each message; it has a job's ticket, a precondition and the dry run
 
+	AsOf *time.Time // of the plan that the caller has confirmed; nil = its requests may harm any instance
+
 	// AsksOnce is true for Ironic's clients, which do not repeat a request until its image has been read. The flow waits instead.
 	AsksOnce bool
 
@@ -117,6 +120,10 @@ func (c Caller) Command(ctx context.Context, n *node.Node, m node.Msg) error {
 	}
 	defer release()
 
+	if c.AsOf != nil && node.DeclaredActs(m) != gate.Reads {
+		c.Tell(node.HandlingOf(m).Told...)
+		return c.sendIfShown(ctx, n, m)
+	}
 	_, err = c.Do(ctx, n.UUID, m)
 	return err
 }

@@ -7,6 +7,7 @@ import (
 	"cmp"
 	"context"
 
+	"ferrite/internal/errcode"
 	"ferrite/node"
 	"ferrite/node/inventory/selector"
 	"ferrite/node/inventory/wire"
@@ -45,6 +46,31 @@ func (c Caller) EndMaintenance(ctx context.Context, n *node.Node, m node.SetMain
 		return err
 	}
 	return c.Command(ctx, n, m)
+}
+
+// CauseOf returns what ends one of the causes that a node's obstacle lists, also one that maintenance_reason does not show.
+// checked says that its machine is known to be free.
+func CauseOf(n *node.Node, kind node.HoldKind, reason string, checked bool) (*node.Reasons, error) {
+	only := n.ReasonNamed(reason)
+	for _, h := range n.Holds() {
+		switch {
+		case h.Kind != kind:
+		case kind == node.HoldSuspect && checked: // that ends it
+			return &node.Reasons{}, nil
+		case kind == node.HoldSuspect:
+			return nil, errcode.Mark(errcode.MayBeInUse, refuse(node.Conflict,
+				`The node stays in maintenance, because its machine may be in use. Check the machine, and add {%q: true}.`, EvenIfInUseArg))
+		case h.Fault != "":
+			return &node.Reasons{Fault: h.Fault}, nil
+		case len(only.Texts) > 0:
+			return only, nil
+		}
+	}
+	if !n.Maintenance { // as after a repeat
+		return only, nil
+	}
+	return nil, errcode.Mark(errcode.UnknownReason, refuse(node.Conflict,
+		"Nothing was changed: the maintenance no longer has that cause, or it can end only after the others. Read the node's obstacles again."))
 }
 
 // selectedReasons returns the reasons for maintenance by which a job or a client has selected a node; nil = it has not.

@@ -16,7 +16,7 @@ type Group struct {
 	Count int
 
 	InUse, Lost, StopsSystem, DestroysData bool
-	Refused, Unchanged                     bool
+	Refused, Unchanged, Starts             bool
 
 	Disks              []Disk
 	ErasesUnknownDisks bool
@@ -55,6 +55,8 @@ func (g Group) Losses() (all []string) {
 }
 
 func (g Group) isHarmed() bool { return len(g.Losses()) > 0 }
+
+func (g Group) isAffected() bool { return g.isHarmed() || g.Starts }
 
 func (g Group) endsInstance() bool { return g.Lost && !g.isForgotten() }
 

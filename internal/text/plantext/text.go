@@ -31,6 +31,7 @@ type Text struct {
 	Summary string   `json:"summary,omitempty"`
 	Losses  []Loss   `json:"losses"`
 	Rest    []string `json:"rest,omitempty"`
+	Started string   `json:"started,omitempty"`
 	Spared  []string `json:"spared,omitempty"`
 	Refused string   `json:"refused,omitempty"`
 }
@@ -54,7 +55,10 @@ func (q Request) Text(groups []Group) Text {
 	}
 	text.Rest = q.sumUp(folded)
 
-	if g := merge(groups, func(g Group) bool { return !g.Refused && !g.Unchanged && !g.isHarmed() }); g.Count > 0 {
+	if g := merge(groups, func(g Group) bool { return g.Starts }); g.Count > 0 {
+		text.Started = q.Nodes(g) + " " + q.will() + " be started."
+	}
+	if g := merge(groups, func(g Group) bool { return !g.Refused && !g.Unchanged && !g.isAffected() }); g.Count > 0 {
 		text.Spared = append(text.Spared, "Nothing is lost on "+q.Nodes(g)+".")
 	}
 	if g := merge(groups, func(g Group) bool { return g.Unchanged }); g.Count > 0 {
@@ -66,22 +70,22 @@ func (q Request) Text(groups []Group) Text {
 	return text
 }
 
-// summary counts the machines that lose something. A single one needs no summary.
+// summary counts the machines that lose something or start. A single one needs no summary.
 func summary(groups []Group) string {
-	var harmed, inUse int
+	var affected, inUse int
 	for _, g := range groups {
-		if !g.isHarmed() {
+		if !g.isAffected() {
 			continue
 		}
-		harmed += g.Count
+		affected += g.Count
 		if g.InUse {
 			inUse += g.Count
 		}
 	}
 
-	text := fmt.Sprintf("The request affects %d machines.", harmed)
+	text := fmt.Sprintf("The request affects %d machines.", affected)
 	switch {
-	case harmed < 2:
+	case affected < 2:
 		return ""
 	case inUse == 0:
 		return text

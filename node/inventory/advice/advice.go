@@ -87,6 +87,8 @@ func (f Failure) afterCommand(n *node.Node) Step {
 	isBusy := n.Reservation() != "" || n.ProvisionState.Unstable()
 
 	switch {
+	case f.Verb == inventory.JobPower && n.AbortSwitchesOff(node.PowerState(f.Target)):
+		return nextAbort
 	case n.Maintenance:
 		return Step{}
 	case f.Verb == inventory.JobDelete && conflicts && n.ProvisionState == node.Active:

@@ -17,6 +17,11 @@ var (
 		Text:    "the conductor is still at work; to follow it",
 		Command: "ferrite node list NODES --watch",
 	}
+	nextAbort = Step{
+		Kind:    "being_cleaned",
+		Text:    "a machine that is being cleaned takes no power request; to let the cleaning fail, which switches it off",
+		Command: "ferrite node provision abort NODES",
+	}
 	nextResume = Step{
 		Kind:    "paused",
 		Text:    "maintenance pauses the work; to let it go on",

@@ -1,16 +1,15 @@
 // Copyright 2026 The Ferrite Authors
 // SPDX-License-Identifier: Apache-2.0
 
-import { APIError } from "../api/http";
 import type { Obstacle } from "../api/types";
 import { type Action, applies, MENUS, recipients, subject } from "../model/actions";
 import { stopping, titlesOf } from "../model/obstacles";
 import type { Row } from "../model/row";
 import { report } from "../state/notice";
 import { may } from "../state/session";
-import { closeDialog, openDialog, Statement } from "../ui/Dialog";
-import { Form } from "../ui/Form";
+import { openDialog, Statement } from "../ui/Dialog";
 import { Menu, type MenuItem } from "../ui/Menu";
+import { CausesForm } from "./CausesForm";
 import { CleanForm } from "./CleanForm";
 import { InputsForm, Refusal } from "./Confirmation";
 import { DeployForm } from "./DeployForm";
@@ -19,25 +18,11 @@ import { FreeForm } from "./FreeForm";
 import { Obstacles } from "./Obstacles";
 import { perform } from "./perform";
 
-const FORMS = { clean: CleanForm, deploy: DeployForm, free: FreeForm, inputs: InputsForm };
-
-/** Shows why the conductor keeps a node in maintenance, and lets a user who has checked its machine insist. Other errors pass. */
-function askIfInUse(error: unknown, action: Action, rows: Row[]) {
-  if (!(error instanceof APIError) || error.code !== "may_be_in_use" || action.verb !== "maintenance") throw error;
-  const insist = () => perform({ ...action, args: { even_if_in_use: true } }, rows).then(closeDialog);
-  openDialog(
-    `${action.label}: ${subject(rows)} may be in use`,
-    <Form submit="Clear it anyway" danger onCancel={closeDialog} onSubmit={insist}>
-      <p>{error.message}</p>
-      <p>Without maintenance, anybody can deploy the machine, which overwrites its system.</p>
-    </Form>,
-  );
-}
+const FORMS = { causes: CausesForm, clean: CleanForm, deploy: DeployForm, free: FreeForm, inputs: InputsForm };
 
 function begin(action: Action, chosen: Row[]) {
   const { rows, refused } = recipients(action, chosen);
-  if (chosen.length === 1 && !action.warning && !action.inputs)
-    return report(perform(action, chosen).catch((error) => askIfInUse(error, action, chosen)));
+  if (chosen.length === 1 && !action.warning && !action.inputs) return report(perform(action, chosen));
   if (rows.length === 0 && refused.length > 0)
     return openDialog(
       `${action.label}: ${subject(refused)}`,

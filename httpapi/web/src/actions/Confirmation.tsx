@@ -115,8 +115,9 @@ export function Confirmation({ order: { action, rows, refused, skipped }, submit
 export function InputsForm({ order }: { order: Order }) {
   const { inputs = [] } = order.action;
   const names = inputs.map((input) => input.name);
-  // No input changes the losses, and a password is sent only with the request itself.
-  const planArgs = () => Object.fromEntries(names.map((name) => [name, "unused"]));
+  // Only the reason of a maintenance changes a plan, and a password is sent only with the request itself.
+  const planArgs = (values: Values) =>
+    order.action.verb === "maintenance" ? pick(values, names) : Object.fromEntries(names.map((name) => [name, "unused"]));
   return (
     <Confirmation
       order={order}

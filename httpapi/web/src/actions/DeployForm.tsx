@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
 import { useState } from "preact/hooks";
+import { change, isRepeat } from "../api/changes";
 import { request } from "../api/http";
 import type { Deployed, Image, NodeDetail } from "../api/types";
 import { text } from "../model/format";
@@ -21,7 +22,7 @@ const AS_SET = ":set";
 
 const KEYS = ["checksum", "ssh_keys", "user_data", "hostname", "root_disk", "ip", "gateway", "dns", "mac"];
 
-const post = (row: Row, body: object) => request<Deployed>("POST", `x/nodes/${row.uuid}/deploy`, body);
+const pathOf = (row: Row) => `x/nodes/${row.uuid}/deploy`;
 
 function Outcome({ deployed: { unchanged, hostname, root_disk, connect } }: { deployed: Deployed }) {
   return (
@@ -54,17 +55,22 @@ export function DeployForm({ order }: { order: Order }) {
   const [deployed, setDeployed] = useState<Deployed>();
   const shown = useShown();
 
+  async function passesCheck(deployment: object) {
+    const sample = rows.find((row) => !row.maintenance) ?? rows[0];
+    const check = await request<Deployed>("POST", pathOf(sample), { ...deployment, dry_run: true });
+    // The user may have canceled during the check.
+    if (!shown.current) return false;
+    setWarnings(check.warnings);
+    return check.warnings.every((warning) => warnings.includes(warning));
+  }
+
   async function deploy(values: Values) {
     if (image === AS_SET) return perform(action, rows, {}, values).then(closeDialog);
     if (/PRIVATE KEY|PuTTY-User-Key/.test(values.ssh_keys ?? ""))
       throw new Error("This is a private key, and it was not sent. Use the public key, whose file name ends in .pub.");
     const deployment = { image: values.url ?? image, ...pick(values, KEYS) };
-    const check = await post(rows.find((row) => !row.maintenance) ?? rows[0], { ...deployment, dry_run: true });
-    // The user may have canceled during the check.
-    if (!shown.current) return;
-    setWarnings(check.warnings);
-    if (check.warnings.some((warning) => !warnings.includes(warning))) return;
-    if (only) setDeployed(await post(only, deployment));
+    if (!isRepeat() && !(await passesCheck(deployment))) return;
+    if (only) setDeployed(await change<Deployed>("POST", pathOf(only), deployment));
     else await perform(action, rows, { deployment }, values).then(closeDialog);
   }
 

@@ -56,16 +56,19 @@ const hasRemarks = (group: PlanGroup) => group.refusal || group.obstacles || gro
 export function Losses({ forecast: { wanted, plan, error } }: { forecast: Forecast }) {
   if (!wanted) return null;
   if (!plan) return <p class="muted">{error ? `What would be lost is not known. ${error}` : "Working out what would be lost…"}</p>;
-  const { summary, losses, spared = [], refused } = plan.text;
+  const { summary, losses, started, spared = [], refused } = plan.text;
+  const sentences = [started, ...spared, refused].filter(Boolean);
   const others = plan.groups.filter((group, n) => hasRemarks(group) && !losses.some((loss) => loss.group === n));
   return (
     <>
       {[summary, ...plan.warnings].map((text) => text && <p class="error">{text}</p>)}
-      <section class="losses" aria-label="Losses" tabIndex={0} hidden={!refused && losses.length + spared.length + others.length === 0}>
+      <section class="losses" aria-label="Losses" tabIndex={0} hidden={losses.length + sentences.length + others.length === 0}>
         {losses.map((loss) => (
           <Group {...loss} group={plan.groups[loss.group]} />
         ))}
-        {[...spared, refused].map((text) => text && <p>{text}</p>)}
+        {sentences.map((text) => (
+          <p>{text}</p>
+        ))}
         {others.map((group) => (
           <Group group={group} />
         ))}

@@ -1,7 +1,7 @@
 // Copyright 2026 The Ferrite Authors
 // SPDX-License-Identifier: Apache-2.0
 
-import type { NodeObstacles, Obstacle } from "../api/types";
+import type { MaintenanceCause, NodeObstacles, Obstacle } from "../api/types";
 import { dateTime } from "../model/format";
 import { nodeHref } from "../model/route";
 import type { Row } from "../model/row";
@@ -17,17 +17,20 @@ export function useObstacles(row?: Row): Obstacle[] {
   return data && data.node_uuid === row?.uuid ? data.obstacles.filter(({ kind }) => kind !== "operation") : [];
 }
 
+/** Says who or what keeps a node in maintenance, and why. */
+export const causeText = ({ title, author, reason }: MaintenanceCause) => (author ? `set by ${author}` : title) + (reason && `: ${reason}`);
+
 /** Lists obstacles with their reasons, and how each ends. */
 export function Obstacles({ obstacles }: { obstacles: Obstacle[] }) {
   return (
     <dl class="obstacles">
-      {obstacles.map(({ title, reason, since, ends, command, other_node_uuid: other }) => (
+      {obstacles.map(({ title, reason, since, ends, command, causes, other_node_uuid: other }) => (
         <div key={reason}>
           <dt>
             <strong>{title}</strong> {since && <span class="muted">since {dateTime(since)}</span>}
           </dt>
           <dd>
-            {reason}{" "}
+            {causes?.map((cause) => <p>{causeText(cause)}</p>) ?? reason}{" "}
             {other && (
               <a class="link" href={nodeHref(other)}>
                 Show that node

@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
 import { useLayoutEffect, useRef, useState } from "preact/hooks";
+import { confirmPlan, isRepeat, outdatedPlans } from "../api/changes";
 import { messageOf } from "../api/http";
 import type { Plan, PlanGroup } from "../api/types";
 
@@ -14,7 +15,10 @@ export interface Forecast {
   wanted: boolean;
   plan?: Plan;
   error?: string;
-  /** Returns the job's expected number of machines in use. It throws if more would be lost by now than was shown. */
+  /**
+   * Limits the dialog's requests to the instances that were shown, and returns the job's expected number of them.
+   * It throws if more would be lost by now than was shown.
+   */
   agree: () => Promise<{ expect_in_use?: string }>;
 }
 
@@ -24,13 +28,14 @@ const costs = (plan: Plan) => [
   plan.in_use,
   plan.lost,
   total(plan.groups.filter(isHarmed)),
+  total(plan.groups.filter(({ starts }) => starts)),
   total(plan.notices?.filter(({ asks }) => asks)),
 ];
 
 /** Reports whether a plan loses more than the one that the user has seen. */
 const exceeds = (plan: Plan, seen: Plan) => costs(plan).some((cost, n) => cost > costs(seen)[n]);
 
-/** Reads a plan, and again whenever key changes. Without a key there is none. */
+/** Reads a plan, and again whenever key changes or the conductor finds it out of date. Without a key there is none. */
 export function useForecast(key: string | undefined, read: () => Promise<Plan>): Forecast {
   const [result, setResult] = useState<{ key?: string; plan?: Plan; error?: string }>({});
   const pause = useRef(0);
@@ -49,18 +54,19 @@ export function useForecast(key: string | undefined, read: () => Promise<Plan>):
       current = false;
       clearTimeout(timer);
     };
-  }, [key]);
+  }, [key, outdatedPlans.value]);
   const { plan, error } = result.key === key ? result : ({} as typeof result);
 
   async function agree() {
+    const now = key === undefined || isRepeat() ? plan : await read().catch(() => plan);
     // Without a plan there is no number to expect.
-    const now = key === undefined ? undefined : await read().catch(() => plan);
     if (!now) return {};
-    if (plan && exceeds(now, plan)) {
-      setResult({ key, plan: now });
-      throw new Error("The nodes have changed, and more would be lost. Nothing was sent. Read the losses again.");
-    }
-    return { expect_in_use: String(now.in_use) };
+    const agreed = plan ?? now;
+    const surprises = exceeds(now, agreed) || (!!error && now.in_use > 0);
+    setResult({ key, plan: surprises ? now : agreed });
+    if (surprises) throw new Error("More would be lost than was shown. Nothing was sent. Read the losses again.");
+    confirmPlan(agreed.as_of);
+    return { expect_in_use: String(agreed.in_use) };
   }
 
   return { wanted: key !== undefined, plan, error, agree };

@@ -3,6 +3,7 @@
 
 import { type Action, imagePatch, loginPatch, selectorOf } from "../model/actions";
 import type { Row } from "../model/row";
+import { change } from "./changes";
 import { get, list, request } from "./http";
 import type { Job, NodeDetail, Plan } from "./types";
 
@@ -18,20 +19,24 @@ async function patchOf(sets: Action["sets"], rows: Row[], args: Args) {
   return loginPatch(Object.keys((await get<NodeDetail>(`nodes/${rows[0].uuid}`)).driver_info), inputs);
 }
 
+/** With this header, a reason for maintenance joins the others. Ironic's request replaces them. */
+const KEEP_REASONS = { "Ferrite-Batch": "1" };
+
 /** Sends an action to one node. The watch brings the outcome. */
 export async function sendAction({ verb, target, sets, args }: Action, row: Row, inputs: Args): Promise<void> {
   const path = `nodes/${row.uuid}`;
   switch (verb) {
     case "power":
     case "provision":
-      return request("PUT", `${path}/states/${verb}`, { target, ...inputs });
+      return change("PUT", `${path}/states/${verb}`, { target, ...inputs });
     case "maintenance":
-      if (target === "on") return request("PUT", `${path}/maintenance`, inputs);
+      if (target === "on") return request("PUT", `${path}/maintenance`, inputs, KEEP_REASONS);
+      if (inputs.kind) return request("POST", `x/${path}/maintenance/end`, inputs);
       return request("DELETE", `${path}/maintenance`, args);
     case "patch":
       return request("PATCH", path, await patchOf(sets, [row], inputs));
     case "delete":
-      return request("DELETE", path);
+      return change("DELETE", path);
   }
 }
 
@@ -49,7 +54,7 @@ export const planOf = async (action: Action, rows: Row[], inputs: Args, options:
 
 /** Starts a bulk job that sends an action to many nodes. */
 export const startJob = async (action: Action, rows: Row[], inputs: Args, options: Options) =>
-  request<Job>("POST", "x/bulk", { ...(await jobBody(action, rows, inputs)), ...options });
+  change<Job>("POST", "x/bulk", { ...(await jobBody(action, rows, inputs)), ...options });
 
 /** Sends an action by a job, and waits for its end. It does nothing without nodes. */
 export async function runJob(action: Action, rows: Row[]) {

@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
 import type { Row } from "../model/row";
+import { change } from "./changes";
 import { get, request } from "./http";
 import type { Allocation } from "./types";
 
@@ -9,7 +10,7 @@ const ALLOCATION_WAIT_MS = 60_000;
 
 /** Allocates a node and waits for the outcome. A failed allocation is deleted, so that its name is free for another try. */
 export async function allocate(row: Row, name: string) {
-  let allocation = await request<Allocation>("POST", "allocations", {
+  let allocation = await change<Allocation>("POST", "allocations", {
     name,
     resource_class: row.resourceClass,
     candidate_nodes: [row.uuid],

@@ -179,6 +179,8 @@ export interface Job {
 
 /** What a request would cost. Package client documents the fields. */
 export interface Plan {
+  /** A conductor of 0.9.0 has none. */
+  as_of?: string;
   in_use: number;
   lost: number;
   groups: PlanGroup[];
@@ -186,7 +188,13 @@ export interface Plan {
   refusal?: string;
   warnings: string[];
   notices?: { count: number; asks?: boolean }[];
-  text: { summary?: string; losses: { group: number; sentence: string; caveat?: string }[]; spared?: string[]; refused?: string };
+  text: {
+    summary?: string;
+    losses: { group: number; sentence: string; caveat?: string }[];
+    started?: string;
+    spared?: string[];
+    refused?: string;
+  };
 }
 
 /** The next steps of nodes, by their UUIDs. */
@@ -199,6 +207,7 @@ export interface PlanGroup {
   count: number;
   in_use: boolean;
   stops_system: boolean;
+  starts?: boolean;
   destroys_data: boolean;
   disks: { fate: string; protected: boolean; name: string; model: string; size_bytes: number; serial: string; transport: string }[];
   members?: { node: string; serials: string[] }[];
@@ -267,6 +276,15 @@ export interface Obstacle {
   command?: string;
   /** The requests that it stops, named as in a job. */
   stops?: { verb: string; target?: string }[];
+  causes?: MaintenanceCause[];
+}
+
+/** One of the things that keep a node in maintenance. */
+export interface MaintenanceCause {
+  kind: string;
+  title: string;
+  author?: string;
+  reason: string;
 }
 
 /** All obstacles of a node, the most serious first. */

@@ -6,7 +6,8 @@ import { useForecast } from "../actions/forecast";
 import { Losses } from "../actions/Losses";
 import { MixedModels } from "../actions/MixedModels";
 import { jobOptions, type Values } from "../actions/perform";
-import { get, request } from "../api/http";
+import { change } from "../api/changes";
+import { get } from "../api/http";
 import type { Job, JobNode, Plan } from "../api/types";
 import { requestLabel } from "../model/actions";
 import { count, number } from "../model/format";
@@ -35,7 +36,7 @@ function RetryForm({ job, nodes }: { job: Job; nodes: number }) {
   async function send({ confirm_active, ...pace }: Values) {
     const consent = { ...(confirm_active && { confirm_active: true }), ...(mixed && { allow_mixed_models: true }) };
     const options = { ...jobOptions({ ...pace, ...(await forecast.agree()) }), ...consent };
-    if (shown.current) go(href("job", {}, (await request<Job>("POST", `x/bulk/${job.uuid}/retry`, options)).uuid));
+    if (shown.current) go(href("job", {}, (await change<Job>("POST", `x/bulk/${job.uuid}/retry`, options)).uuid));
   }
 
   return (

@@ -32,7 +32,7 @@ export interface Action {
   disks?: true;
   inputs?: Input[];
   /** The dialog of an action that needs more than inputs. */
-  form?: "clean" | "deploy" | "firmware" | "free";
+  form?: "causes" | "clean" | "deploy" | "firmware" | "free";
   /** The provision states in which the action is offered; all if omitted. The server has the last word. */
   from?: string[];
 }
@@ -141,7 +141,14 @@ export const MENUS: { label: string; shortcut: string; actions: Action[] }[] = [
         rule: "node:set_maintenance",
         inputs: [{ name: "reason", label: "Reason" }],
       },
-      { label: "Clear maintenance", verb: "maintenance", target: "off", rule: "node:clear_maintenance" },
+      {
+        label: "Clear maintenance",
+        verb: "maintenance",
+        target: "off",
+        rule: "node:clear_maintenance",
+        inputs: [{ name: "reason", label: "The one reason that ends, or nothing for all causes" }],
+        form: "causes",
+      },
       {
         label: "Free after a restore",
         verb: "maintenance",

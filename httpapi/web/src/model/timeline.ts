@@ -61,7 +61,7 @@ export function describeEvent(event: TimelineEvent): string {
 }
 
 /** Names a failure or a change of maintenance, without the reason that the table of events gives. */
-export const labelOf = ({ kind, to = "" }: TimelineEvent) => (kind === "maintenance" ? `maintenance ${to}` : "failure");
+export const labelOf = ({ kind, to = "changed" }: TimelineEvent) => (kind === "maintenance" ? `maintenance ${to}` : "failure");
 
 /** A shorter text is repeated, because the reference would be as long. */
 const MIN_REPEAT = 40;

@@ -4,16 +4,19 @@
 import { signal } from "@preact/signals";
 import type { ComponentChildren } from "preact";
 import { useLayoutEffect, useRef } from "preact/hooks";
+import { scopeChanges } from "../api/changes";
 
 const current = signal<{ title: string; body: ComponentChildren } | undefined>(undefined);
 
 /** Opens the modal dialog. */
 export function openDialog(title: string, body: ComponentChildren) {
+  scopeChanges(true);
   current.value = { title, body };
 }
 
 /** Closes the modal dialog. */
 export function closeDialog() {
+  scopeChanges(false);
   current.value = undefined;
 }
 

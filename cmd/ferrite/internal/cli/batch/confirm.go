@@ -6,7 +6,6 @@ package batch
 import (
 	"context"
 	"errors"
-	"net/http"
 	"slices"
 	"strings"
 
@@ -113,13 +112,4 @@ func isIdent(target string) bool { return wire.IsName(target) || wire.IsUUID(tar
 
 func selectorOfValid(targets []string) string {
 	return hostrange.Fold(slices.DeleteFunc(slices.Clone(targets), func(target string) bool { return !isIdent(target) }))
-}
-
-// hasMoreInUse reports whether a job may have been refused for its expected number. Single requests must not get around that.
-func (j *jobFlags) hasMoreInUse(ctx context.Context, names []string, refusal error) bool {
-	if j.expected.Shown == nil || client.Status(refusal) != http.StatusConflict {
-		return false
-	}
-	plan, err := j.plan(ctx, names)
-	return err != nil || plan.InUse > *j.expected.Shown
 }

@@ -173,7 +173,7 @@ func (m *Runner) startJob(ctx context.Context, names []string) (*client.Job, err
 		return nil, nil
 	case j.required, j.fieldTerms != "" && client.Status(err) == http.StatusBadRequest: // the nodes may no longer match
 		return nil, ExplainJob(err, m.API)
-	case j.hasMoreInUse(ctx, names, err):
+	case client.CodeOf(err) == errcode.InUseExceeded: // single requests must not get around that
 		return nil, ExplainJob(err, m.API)
 	default:
 		return nil, nil

@@ -28,7 +28,7 @@ const adviceBatch = 100
 func (m *Runner) advise(ctx context.Context, api *client.Client, failed failedNodes) {
 	alike := map[client.Failure][]string{}
 	for name, f := range failed {
-		after := client.Failure{Verb: m.job.request.Verb, Status: client.Status(f.err)}
+		after := client.Failure{Verb: m.job.request.Verb, Target: m.job.request.Target, Status: client.Status(f.err)}
 		if m.Provision != "" {
 			after.Verb, after.Target = "provision", m.Provision
 		}

@@ -18,6 +18,7 @@ import (
 	"ferrite/cmd/ferrite/internal/cli/ui"
 	"ferrite/internal/text/hostrange"
 	"ferrite/internal/text/prose"
+	"ferrite/node"
 )
 
 // Handful is how many running machines a power command may stop without a question, unless a selector finds one in use.
@@ -46,10 +47,15 @@ type Given struct {
 	Typed bool // a person has typed the command, without --yes
 	Asked bool // a person has answered yes
 	InUse *int // machines in use among the nodes; nil = the conductor has made no plan
+
+	asOf string // of the plan that a person has got
 }
 
 // Obtain returns an error unless the order may be sent. With yes it warns instead of asking.
-func (o Order) Obtain(c *cobra.Command, yes bool) (Given, error) {
+// If a person has typed the command, it binds the command's context to the instances that the plan has shown (J7).
+func (o Order) Obtain(c *cobra.Command, yes bool) (given Given, _ error) {
+	defer func() { c.SetContext(client.AsOf(c.Context(), given.asOf)) }()
+
 	asks := !yes && ui.Typed(c.InOrStdin(), c.ErrOrStderr())
 	if !asks {
 		plan, err := o.plan(c.Context())
@@ -72,10 +78,12 @@ func (o Order) ask(c *cobra.Command) (Given, error) {
 		switch {
 		case o.stopsOrder(err):
 			return Given{}, err
+		case err != nil && agreed != nil: // the conductor checks that the first plan still holds
+			return Given{Typed: true, Asked: true, InUse: &agreed.InUse, asOf: agreed.AsOf}, nil
 		case err != nil && agreedWithoutPlan:
 			return Given{Typed: true, Asked: true}, nil
 		case err != nil && !o.needsConsentWithoutPlan():
-			return Given{Typed: true, Asked: agreed != nil}, nil
+			return Given{Typed: true}, nil
 		case err != nil:
 			if err := o.askWithoutPlan(c, err); err != nil {
 				return Given{}, err
@@ -86,9 +94,9 @@ func (o Order) ask(c *cobra.Command) (Given, error) {
 			return Given{}, errors.New(ui.Plain(plan.Refusal))
 		case agreed == nil && !o.needsConsent(plan):
 			o.warn(c, plan)
-			return Given{Typed: true, InUse: &plan.InUse}, nil
+			return Given{Typed: true, InUse: &plan.InUse, asOf: plan.AsOf}, nil
 		case agreed != nil && !exceeds(plan, agreed):
-			return Given{Typed: true, Asked: true, InUse: &plan.InUse}, nil
+			return Given{Typed: true, Asked: true, InUse: &plan.InUse, asOf: agreed.AsOf}, nil
 		case agreed != nil:
 			fmt.Fprintln(log, "\nThe nodes have changed meanwhile, and more would be lost. Nothing has been sent yet.")
 		}
@@ -107,7 +115,7 @@ func (o Order) Show(c *cobra.Command) map[string]Obstructed {
 	case err == nil && isHarmful(plan) && plan.Refusal == "":
 		fmt.Fprint(c.ErrOrStderr(), describe(plan, true))
 	case err == nil:
-		fmt.Fprint(c.ErrOrStderr(), notes(plan))
+		o.remark(c, plan)
 	case o.declaresHarm() && client.Status(err) != http.StatusBadRequest: // the dry run reports a bad request
 		warnOfNoPlan(c, err)
 	}
@@ -134,8 +142,16 @@ func (o Order) warn(c *cobra.Command, plan *client.Plan) {
 	if o.needsConsent(plan) && isHarmful(plan) {
 		fmt.Fprint(c.ErrOrStderr(), "warning: ", describe(plan, false))
 	} else {
-		fmt.Fprint(c.ErrOrStderr(), notes(plan))
+		o.remark(c, plan)
 	}
+}
+
+// remark prints what a user should know of a plan whose losses are not shown. Only the starts of a reboot can surprise.
+func (o Order) remark(c *cobra.Command, plan *client.Plan) {
+	if node.PowerState(o.Target).IsReboot() && plan.Text != nil {
+		writeLines(c.ErrOrStderr(), "warning: ", plan.Text.Started)
+	}
+	fmt.Fprint(c.ErrOrStderr(), notes(plan))
 }
 
 func (o Order) needsConsent(plan *client.Plan) bool {

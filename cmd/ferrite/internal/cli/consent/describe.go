@@ -50,6 +50,7 @@ func describe(plan *client.Plan, dryRun bool) string {
 		writeLines(&b, "", text.Rest...)
 		writeLines(&b, "", "A --dry-run for the same nodes shows the details of all of them.")
 	}
+	writeLines(&b, "", text.Started)
 	writeLines(&b, "", text.Spared...)
 	if !dryRun { // which reports refusals itself
 		writeLines(&b, "", text.Refused)

@@ -33,6 +33,7 @@ func newPower(a *cmdutil.API) *cobra.Command {
 	c := &cobra.Command{
 		Use: "power on|off|reboot|soft-off|soft-reboot TARGETS...", Short: "Switch nodes",
 		Long: `Switch nodes on or off, or reboot them, and print the results. "off" and "reboot" cut the power without a shutdown.
+A reboot starts a machine that is off. For several nodes, it fails for those that are off and in maintenance.
 If you type a command that stops more than ` + fmt.Sprint(consent.Handful) + ` running machines, or whose --select finds a running one in use, it names
 them and asks first; --yes skips the question.
 
@@ -51,6 +52,9 @@ The exit code is 1 if any node failed.` + batch.JobHelp,
 			v := powerVerbs[verb]
 			if v.ask == node.Rebooting || v.ask == node.SoftRebooting {
 				m.Labels = map[string]string{string(v.want): "rebooted"}
+			}
+			if len(names) > 1 {
+				api = api.InBatch()
 			}
 			job := client.JobRequest{Verb: "power", Target: string(v.ask)}
 			if breaksUpdate {
