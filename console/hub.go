@@ -56,8 +56,9 @@ type hub struct {
 	backoff   time.Duration
 	retryAt   time.Time
 
-	shortLines int  // that were lost in a row before they were stable
-	listedDown bool // the node's record says that the line could not be restored
+	shortLines int    // that were lost in a row before they were stable
+	lastLoss   string // why the last line ended
+	listedDown bool   // the node's record says that the line could not be restored
 }
 
 // cursor is what a viewer has seen.

@@ -19,9 +19,10 @@ import (
 const (
 	minBackoff = time.Second
 	maxBackoff = time.Minute
-	stableLine = 30 * time.Second // a line that was open for this long is reopened without back-off
+	longLine   = 30 * time.Second // a line that was open for this long is reopened without back-off
 
-	maxShortLines = 5 // in a row; the next opening then counts as failed until its line is stable
+	stableLine    = 90 * time.Second // it includes the time that a driver needs to notice a loss, which is half a minute for IPMI
+	maxShortLines = 4                // in a row; the next opening then counts as failed until its line is stable
 
 	contestTime = 10 * time.Minute // a line that was taken back, and is lost again this soon, may be wanted by a person
 )
@@ -100,7 +101,7 @@ func (h *hub) flapping() error {
 	if h.shortLines < maxShortLines || h.isStable() {
 		return nil
 	}
-	return fmt.Errorf("the line keeps ending within %s of its opening: the console's log says why", stableLine)
+	return fmt.Errorf("the line keeps ending soon after its opening: %s", h.lastLoss)
 }
 
 // Open opens the line of a tracked node under a permit (S14).
@@ -118,7 +119,7 @@ func (s *Service) Open(ctx context.Context, n *node.Node, serial bmc.Serial, p b
 	h.mu.Lock()
 	if h.closed || h.line != nil {
 		defer h.mu.Unlock()
-		h.retryAt = time.Now().Add(stableLine) // an operation may keep the record from changing for long
+		h.retryAt = time.Now().Add(longLine) // an operation may keep the record from changing for long
 		return h.flapping()
 	}
 	force := h.force
@@ -177,8 +178,11 @@ func (h *hub) drop(state stream.State, reason string) {
 			since = h.lastOutput
 		}
 		h.gap = "the line is back; output between " + clock(since)
+		if time.Since(h.opened) > longLine {
+			h.backoff = 0
+		}
 		if h.isStable() {
-			h.backoff, h.shortLines = 0, 0
+			h.shortLines = 0
 		}
 	}
 	h.line, h.sink = nil, nil
@@ -247,6 +251,7 @@ func (k *sink) Event(e bmc.LineEvent) {
 		h.force = h.force || h.takesBack
 		h.s.losses.Add(1)
 		h.shortLines++ // drop forgets that of a stable line
+		h.lastLoss = stream.Printable(e.Reason)
 		h.mark("the line is down: %s", text)
 		h.drop(stream.Down, e.Reason)
 	default:

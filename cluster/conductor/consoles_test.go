@@ -268,3 +268,32 @@ func TestConsoleReturnsAfterResetAndTheft(t *testing.T) {
 		}
 	})
 }
+
+func TestAnIPMIConsoleThatKeepsDroppingIsListedWithItsReason(t *testing.T) { // N4
+	slow.Test(t, "it runs a whole conductor")
+	onFakeClock(t, func(t *testing.T) {
+		cfg := settings(t)
+		cfg.Health.Interval = 15 * time.Minute
+		c := start(t, cfg)
+		bmcs := simtest.Fleet(t, func(c *sim.Config) { c.BMCs = 1 })
+		at, u := bmcs.Addr(0), newConsoleUser(t, c)
+		info := map[string]any{"ipmi_address": at.Addr().String(), "ipmi_port": at.Port(), "ipmi_username": "admin", "ipmi_password": "password"}
+		_, err := u.CreateNode(u.ctx, client.NewNode{Driver: "ipmi", Name: "n1", DriverInfo: info, Fields: map[string]any{"console_interface": "ipmitool-socat"}})
+		require.NoError(t, err)
+		require.NoError(t, u.SetProvision(u.ctx, "n1", "manage"))
+		u.await("n1", func(n *client.Node) bool { return n.ProvisionState == "manageable" })
+		problemsAfter := func(wait time.Duration) string {
+			time.Sleep(wait)
+			report, err := u.Problems(t.Context(), client.ProblemQuery{Limit: 1})
+			require.NoError(t, err)
+			return fmt.Sprint(report.Causes)
+		}
+
+		require.NoError(t, bmcs.BMC(0).SetSOLFault(sim.SOLReset))
+		u.enable("n1")
+		assert.Regexp(t, "console/down.*keeps ending soon after its opening: the BMC stopped answering", problemsAfter(6*time.Minute))
+
+		require.NoError(t, bmcs.BMC(0).SetSOLFault(""))
+		assert.NotContains(t, problemsAfter(4*time.Minute), "console/down")
+	})
+}

@@ -4,6 +4,7 @@
 package problems
 
 import (
+	"cmp"
 	"time"
 
 	"ferrite/node"
@@ -12,12 +13,11 @@ import (
 
 // readConsole follows a serial line that cannot be restored.
 func (m *machine) readConsole(n *node.Node, now time.Time) {
-	switch {
-	case !n.ConsoleWanted || n.ConsoleError == "":
-		m.consoleLost = 0
-	case m.consoleLost == 0:
-		m.consoleLost = uint32(now.Unix())
+	if !n.ConsoleWanted || n.ConsoleError == "" {
+		m.consoleLost, m.consoleError = 0, nil
+		return
 	}
+	m.consoleLost, m.consoleError = cmp.Or(m.consoleLost, uint32(now.Unix())), new(n.ConsoleError)
 }
 
 func (m *machine) watchesConsole() bool { return m.consoleLost != 0 && !m.listsConsole }
@@ -32,6 +32,6 @@ func (m *machine) noteConsole(now time.Time, at pace) {
 	begins := m.watchesConsole() && now.Sub(time.Unix(int64(m.consoleLost), 0)) >= 2*at.gap
 	ends := m.listsConsole && m.consoleLost == 0
 	if (begins || ends) && len(m.looks) == 0 {
-		m.looks = append(m.looks, health.Look{At: now, BMC: m.bmc, ConsoleDown: new(begins)})
+		m.looks = append(m.looks, health.Look{At: now, BMC: m.bmc, ConsoleError: cmp.Or(m.consoleError, new(""))})
 	}
 }

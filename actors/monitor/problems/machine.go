@@ -41,7 +41,8 @@ type machine struct {
 	leftAlone    bool
 	givenUp      bool // the power sync has put it into maintenance
 	refused      bool
-	consoleLost  uint32 // the Unix time since which its serial line is down; 0 = it is not
+	consoleLost  uint32  // the Unix time since which its serial line is down; 0 = it is not
+	consoleError *string // why it is down; a pointer keeps a sound machine small
 	inventory    health.Edition
 	concerns     *concerns
 

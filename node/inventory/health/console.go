@@ -3,15 +3,20 @@
 
 package health
 
-import "ferrite/node"
+import (
+	"strings"
 
-// consoleFaults returns the faults of the source FromConsole. The text is fixed, because each attempt may fail in other words.
-func consoleFaults(isDown bool) []Fault {
-	if !isDown {
+	"ferrite/node"
+)
+
+// consoleFaults returns the faults of the source FromConsole for the ConsoleError of a node.
+func consoleFaults(consoleError string) []Fault {
+	if consoleError == "" {
 		return nil
 	}
+	_, reason, _ := strings.Cut(consoleError, ": ") // the rest names the node and the conductor
 	return []Fault{{
 		ID: "down", Kind: BMC, Condition: "serial console is down", Severity: node.HealthWarning,
-		Text: `Output is being lost. "ferrite console NODE" says why. Fix that, or disable the console.`,
+		Text: "Output is being lost. Fix the cause, or disable the console. The last attempt: " + reason,
 	}}
 }

@@ -26,8 +26,8 @@ type Look struct {
 	StayedOff *bool    // as the node's record says
 	Unerased  *[]Fault // likewise
 
-	ConsoleDown *bool // its line has stayed closed
-	MaybeLogin  bool  // a silent BMC may have refused the login
+	ConsoleError *string // why its line has stayed down; "" = it is back
+	MaybeLogin   bool    // a silent BMC may have refused the login
 }
 
 // Uneventful reports whether the look has only found that there is nothing new in the event logs of the last position. Such a look leaves
@@ -127,8 +127,8 @@ func (r Record) After(l Look, seen Sightings, settle time.Duration) (Record, boo
 	if l.StayedOff != nil {
 		t.replace(FromOutage, stayedOffFaults(*l.StayedOff))
 	}
-	if l.ConsoleDown != nil {
-		t.replace(FromConsole, consoleFaults(*l.ConsoleDown))
+	if l.ConsoleError != nil {
+		t.replace(FromConsole, consoleFaults(*l.ConsoleError))
 	}
 	if r.Problems = t.result(); bytes.Equal(r.Encode(), before.Encode()) {
 		return before, false
