@@ -90,3 +90,10 @@ func TestRefusalsAreToldAsSuch(t *testing.T) {
 		t.Errorf("a code of a later version came as %v", err)
 	}
 }
+
+func TestAFormerLeadersRefusalIsToldOnce(t *testing.T) {
+	_, err := decodeOutcome(encodeOutcome(0, errNotLeader))
+	if !errors.Is(err, errNotLeader) || err.Error() != errNotLeader.Error() {
+		t.Errorf("%v, wanted %v", err, errNotLeader)
+	}
+}

@@ -116,7 +116,7 @@ func decodeOutcome(b []byte) (node.Rev, error) {
 		uniq := r.String()
 		return 0, &persistence.NotUnique{Uniq: uniq, Holder: r.Key()}
 	case codeNotLeader:
-		return 0, fmt.Errorf("%w: %s", errNotLeader, r.String())
+		return 0, errNotLeader
 	case codeUnknown:
 		return 0, fmt.Errorf("%w: %s", errLost, r.String())
 	default:

@@ -20,11 +20,11 @@ func (d *demo) addBaselines(ctx context.Context, api *client.Client) error {
 	gpus.Count, gpus.Targets = 8, &[]string{} // one image updates all of them
 	settings := map[string]string{"ProcVirtualization": "Enabled", "LogicalProc": "Enabled"}
 	all := []client.BaselineComponent{bmc, image("bios", newBIOS, biosFile)}
-	if err := api.AddBaseline(ctx, client.Baseline{Name: "c100", Selector: "model=C100 driver=redfish", Firmware: all, BIOS: settings}, false); err != nil || d.o.bmcs <= gpuDrift {
+	if err := api.AddBaseline(ctx, client.Baseline{Name: "c100", Selector: "model=C100 driver=redfish", Firmware: all, BIOS: settings}, true); err != nil || d.o.bmcs <= gpuDrift {
 		return err
 	}
 	all = []client.BaselineComponent{bmc, {Component: "bios", Version: gpuBIOS}, gpus}
-	return api.AddBaseline(ctx, client.Baseline{Name: "g800", Selector: "model=G800 driver=redfish", Firmware: all, BIOS: settings}, false)
+	return api.AddBaseline(ctx, client.Baseline{Name: "g800", Selector: "model=G800 driver=redfish", Firmware: all, BIOS: settings}, true)
 }
 
 // baselines are the commands that show the drift and fix that of the GPU servers.

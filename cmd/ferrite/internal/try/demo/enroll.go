@@ -19,9 +19,10 @@ import (
 )
 
 const (
-	enrollers    = 200             // nodes enrolled at the same time; most of them wait for their machine to boot
-	enrollWait   = 3 * time.Minute // for one node to be ready
-	inspected    = 400             // a larger demo inspects only so many machines at its start, since each has to boot
+	enrollers    = 200              // nodes enrolled at the same time; most of them wait for their machine to boot
+	enrollWait   = 10 * time.Minute // for one node to be ready, also through elections on a busy host
+	enrollTries  = 180              // of one request; a 503 asks for a pause of a second, so they last three minutes
+	inspected    = 400              // a larger demo inspects only so many machines at its start, since each has to boot
 	rackSize     = 20
 	onEvery      = 4  // one machine in so many is switched on
 	demoConsoles = 60 // among the first so many machines, those that are on have their consoles enabled
@@ -95,11 +96,14 @@ func (d *demo) enroll(ctx context.Context) error {
 
 // client returns an API client with the given number of connections.
 func (d *demo) client(connections int, more ...client.Option) *client.Client {
-	url := d.apiURL()
+	var url string
 	if d.cluster != nil {
 		url = "http://" + d.cluster.members[0].api // the balancer keeps too few connections open for so many requests
+	} else {
+		url = d.apiURL()
 	}
-	return client.New(url, append(more, client.WithConnections(connections), client.WithRetry(10, 100*time.Millisecond), client.WithUserAgent("ferrite-demo"))...)
+	opts := []client.Option{client.WithConnections(connections), client.WithRetry(enrollTries, 100*time.Millisecond), client.WithUserAgent("ferrite-demo")}
+	return client.New(url, append(opts, more...)...)
 }
 
 // settle waits until no power change is under way any more.

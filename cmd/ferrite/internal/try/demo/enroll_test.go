@@ -11,7 +11,10 @@ import (
 	"strings"
 	"sync"
 	"testing"
+	"testing/synctest"
 	"time"
+
+	"github.com/stretchr/testify/require"
 
 	"ferrite/client"
 )
@@ -69,4 +72,26 @@ func TestDemoEnrollsThroughLostAnswers(t *testing.T) {
 		api.Close()
 		s.Close()
 	}
+}
+
+// busyHost answers 503 until a time.
+type busyHost struct{ until time.Time }
+
+func (h busyHost) RoundTrip(*http.Request) (*http.Response, error) {
+	w := httptest.NewRecorder()
+	if time.Now().Before(h.until) {
+		w.Header().Set("Retry-After", "1")
+		w.WriteHeader(http.StatusServiceUnavailable)
+	}
+	_, _ = w.WriteString("{}")
+	return w.Result(), nil
+}
+
+func TestDemoWaitsForABusyHost(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		d := demo{cluster: &demoCluster{members: []*demoMember{{api: "conductor.test"}}}}
+		api := d.client(1, client.WithHTTPClient(&http.Client{Transport: busyHost{time.Now().Add(2 * time.Minute)}}))
+		_, err := create(t.Context(), api, client.NewNode{Name: "r01n01"})
+		require.NoError(t, err)
+	})
 }

@@ -53,7 +53,7 @@ func (d *demo) addImage(ctx context.Context, api *client.Client) error {
 		return err
 	}
 	image.Name = imageName
-	return api.AddImage(ctx, image, false)
+	return api.AddImage(ctx, image, true) // a repeat may meet the first attempt
 }
 
 // install cleans machine i, and deploys it if it is one of the first in its rack.

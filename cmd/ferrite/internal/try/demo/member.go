@@ -21,6 +21,7 @@ import (
 	"ferrite/client"
 	"ferrite/cmd/ferrite/internal/cli/ui"
 	"ferrite/internal/host/launch"
+	"ferrite/persistence"
 )
 
 // demoMember is one conductor of a demo: a process that may be killed and started again.
@@ -87,7 +88,7 @@ func (m *demoMember) heard(line string) {
 	case text == "a conductor leads the log" && x["here"] == true:
 		text = m.name + " leads the log"
 		m.cluster.d.say("%s  %s", m.cluster.d.colour.Paint(ui.Dim, m.name), text)
-	case colour != "" && !m.cluster.quiet(text):
+	case colour != "" && !m.cluster.quiet(text) && !followsElection(x):
 		for _, k := range []string{"name", "peer", "reason", "error", "text"} {
 			if v, ok := x[k]; ok {
 				text += fmt.Sprintf("  %s=%v", k, v)
@@ -127,6 +128,13 @@ func (r *repeats) isNew(line string, now time.Time) bool {
 func (c *demoCluster) quiet(text string) bool {
 	return slices.ContainsFunc([]string{"a peer does not answer", "waiting for the other conductors", "a conductor is gone", "a member of the gossip cannot be taken into the log"},
 		func(s string) bool { return strings.HasPrefix(text, s) })
+}
+
+// followsElection reports whether a log line is about a write that has met a change of the leader. The conductor repeats such a write,
+// and has a line of its own for a leader that stays away.
+func followsElection(line map[string]any) bool {
+	cause, _ := line["error"].(string)
+	return strings.Contains(cause, persistence.ErrNoQuorum.Error()) || strings.Contains(cause, persistence.ErrUnknown.Error())
 }
 
 func (m *demoMember) pid() int { return m.process.Load().Cmd.Process.Pid }
