@@ -83,8 +83,8 @@ func TestProblemsAreListedAcknowledgedAndClosed(t *testing.T) {
 	p.until(`$("[name=unacknowledged]").click() ?? true`)
 	p.sees(".cause", supply+`\s+1 machine\s+r1n3$`)
 	p.click("On the map")
-	p.sees("#total", "^3 of 6")
-	p.counts("critical", "4")
+	p.sees("#total", "^1 of 6")
+	p.counts("critical", "1")
 	p.until(`$$("[aria-label='Needs attention'] strong").map(e => e.innerText).sort().join() === "r1n3,r1n4"`)
 	p.sees("[aria-label='Needs attention'] h2 span", "^2 nodes$")
 	p.sees(".legend .stripe", "^needs attention$")
@@ -173,4 +173,46 @@ func TestTheProblemsPageBeginsWithFailuresAndCriticalCauses(t *testing.T) {
 	p.auditOnPhone("problems-failed")
 	p.click("clean failed: 1 node")
 	p.sees("#total", "^1 of 3")
+}
+
+func TestACountLeadsToTheMachinesThatItHasCounted(t *testing.T) {
+	s := newSite(t, 1, fastChecks...).enroll(12, 12)
+	for i := range 12 {
+		s.machines.BMC(i).Break("")
+	}
+	for _, i := range []int{0, 1, 9} {
+		s.machines.BMC(i).Break("", sim.LostSupply)
+	}
+	shows := func(p *tab, names string) {
+		t.Helper()
+		p.until(`$$("tbody a").map(e => e.innerText).join(" ") === %q`, names)
+	}
+	follow := func(p *tab, category, count string) {
+		t.Helper()
+		p.counts(category, count)
+		p.until(`($(".legend a[title=%s]").click(), true)`, category)
+	}
+
+	// In a search, r1n1 would also find r1n10, and both terms would have to hold.
+	const problems = "problems?nodes=r1n1+r1n[3-4]"
+	p := browse(t, s.url()+"/ui/#problems")
+	p.counts("critical", "3")
+	p.visit(problems)
+	p.sees(".cause", `1 machine\s+r1n1$`)
+	p.click("In the table")
+	shows(p, "r1n1")
+
+	p.visit(problems)
+	follow(p, "ok", "2")
+	shows(p, "r1n3 r1n4")
+
+	p.visit("map?colour=health&q=r1n1*")
+	p.counts("critical", "2")
+	p.audit("map-search")
+	p.auditOnPhone("map-search")
+	follow(p, "critical", "2")
+	p.sees("#total", "^2 of 12")
+	follow(p, "ok", "2")
+	p.until(`$("#find").value === "r1n1* health:ok"`)
+	p.sees("#total", "^2 of 12")
 }

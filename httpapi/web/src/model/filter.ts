@@ -27,6 +27,7 @@ const KEYS = new Map<string, (row: Row) => string>([
   ["conductor", (row) => row.conductor],
   ["age", (row) => AGE_LABELS[ageClass(row)]],
   ["problem", (row) => row.causes[0] ?? ""],
+  ["unacknowledged", (row) => row.unacknowledged[0] ?? ""],
   ["cause", causeOf],
   ...HELD,
 ]);
@@ -45,10 +46,19 @@ export const termsOf = (query: string): string[] => query.match(/(?:"(?:\\.|[^"\
 export const term = (key: string, value: string) =>
   `${key}:${/^[^\s",*[]+$/.test(value) && !(isOrdered(key) && /[<>=!]/.test(value)) ? value : `"${value.replace(/["\\]/g, "\\$&")}"`}`;
 
-/** Adds a term to a query, or removes it if it is there. */
+/** Takes the alternatives of a KEY:VALUE term out of a query, and the term itself. */
+export function withoutAlternatives(query: string, of: string): string {
+  const key = of.slice(0, of.indexOf(":") + 1);
+  return termsOf(query)
+    .filter((other) => !other.toLowerCase().startsWith(key))
+    .join(" ");
+}
+
+/** Puts a term into a query in the place of its alternatives, or removes it if it is there. */
 export function toggleTerm(query: string, toggled: string): string {
   const terms = termsOf(query);
-  return (terms.includes(toggled) ? terms.filter((other) => other !== toggled) : [...terms, toggled]).join(" ");
+  if (terms.includes(toggled)) return terms.filter((other) => other !== toggled).join(" ");
+  return `${withoutAlternatives(query, toggled)} ${toggled}`.trim();
 }
 
 const unquote = (value: string) => (value.startsWith('"') ? value.replace(/^"|"$/g, "").replace(/\\(.)/g, "$1") : value);
@@ -107,7 +117,9 @@ function predicate(key: string | undefined, source: string): Predicate {
   const read = KEYS.get(key ?? "name")!;
   // The command line's selectors call the provision state "state", so both meanings work.
   if (key === "state") return (row) => fits(read(row)) || fits(row.status) || fits(row.provision);
-  if (key === "problem") return (row) => (row.causes.length ? row.causes.some((cause) => fits(cause.toLowerCase())) : fits(""));
+  const fitsAny = (causes: readonly string[]) => (causes.length ? causes.some((cause) => fits(cause.toLowerCase())) : fits(""));
+  if (key === "problem") return (row) => fitsAny(row.causes);
+  if (key === "unacknowledged") return (row) => fitsAny(row.unacknowledged);
   return (row) => fits(read(row).toLowerCase());
 }
 
@@ -155,6 +167,12 @@ export function splitQuery(query: string): { selector: string; search: string } 
   const terms = termsOf(query);
   const taken = terms.some(isFieldTerm) ? terms.filter((one) => NAME_TERM.test(one) || isFieldTerm(one)) : [];
   return { selector: taken.join(" "), search: terms.filter((one) => !taken.includes(one)).join(" ") };
+}
+
+/** Builds the query for the nodes of a selector that have a term. Names alone would be read as a search, so they get a field term. */
+export function within(selector: string, narrowing: string): string {
+  if (selector === "*") return narrowing;
+  return splitQuery(selector).selector ? `${selector} ${narrowing}` : `${selector} state=* ${narrowing}`;
 }
 
 /** A compiled query. */

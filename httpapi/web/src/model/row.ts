@@ -77,6 +77,8 @@ export class Row implements Place {
   causes = NO_CAUSES;
   /** Those of them that are critical and not acknowledged. */
   alarms = NO_CAUSES;
+  /** The causes of its problems that nobody has acknowledged. */
+  unacknowledged = NO_CAUSES;
   /** Seconds since the BMC confirmed the power state, as of the last poll. */
   age: number | null = null;
   /** Whether the power sync has missed several rounds. */

@@ -1,7 +1,7 @@
 // Copyright 2026 The Ferrite Authors
 // SPDX-License-Identifier: Apache-2.0
 
-import { term } from "../model/filter";
+import { term, within } from "../model/filter";
 import { count, dateTime, number } from "../model/format";
 import type { Cause } from "../model/health";
 import { href, nodeHref } from "../model/route";
@@ -36,7 +36,7 @@ function Machines({ group: { problems, count: total, newest } }: { group: Cause 
 /** One cause with its host ranges. It opens to its machines. */
 export function CauseCard({ group, scope, open }: { group: Cause; scope: Scope; open: boolean }) {
   const { cause, hosts, acknowledged, count: total, newest } = group;
-  const q = term("problem", cause);
+  const q = within(scope.selector, term(scope.unacknowledged ? "unacknowledged" : "problem", cause));
   return (
     <li class="card flush cause">
       <div class="problem">

@@ -2,7 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
 import { useLayoutEffect, useRef } from "preact/hooks";
-import { term } from "../model/filter";
+import { term, within } from "../model/filter";
 import { count, number } from "../model/format";
 import { criticalFirst, HEALTHS, type ProblemReport, UNKNOWN_REASONS } from "../model/health";
 import { href } from "../model/route";
@@ -17,7 +17,7 @@ const LIMIT = 100;
 
 const ALL_NODES = "*";
 
-function Counts({ report: { nodes, unknown, unread } }: { report: ProblemReport }) {
+function Counts({ report: { nodes, unknown, unread }, scope }: { report: ProblemReport; scope: Scope }) {
   const reasons = Object.entries(UNKNOWN_REASONS).flatMap(([key, why]) => {
     const size = unknown[key as keyof typeof unknown];
     return size ? `${number(size)} ${why}` : [];
@@ -27,7 +27,7 @@ function Counts({ report: { nodes, unknown, unread } }: { report: ProblemReport 
       <ul class="legend health-counts" aria-label="Nodes by health">
         {HEALTHS.map((health) => (
           <li key={health}>
-            <a href={href("nodes", { q: term("health", health), columns: lastColumns })} title={health}>
+            <a href={href("nodes", { q: within(scope.selector, term("health", health)), columns: lastColumns })} title={health}>
               <HealthState health={health} /> <strong>{number(nodes[health])}</strong>
             </a>
           </li>
@@ -71,7 +71,7 @@ function List({ scope, opened }: { scope: Scope; opened: string }) {
       )}
       {data?.enabled && (
         <>
-          <Counts report={data} />
+          <Counts report={data} scope={scope} />
           {data.causes.length === 0 ? (
             <p class="card" role="status">
               {whyEmpty(data, scope)}

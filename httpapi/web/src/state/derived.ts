@@ -5,9 +5,10 @@
 
 import { computed, type ReadonlySignal } from "@preact/signals";
 import { type Colouring, colouringOf, schemeOf } from "../model/colouring";
+import { withoutAlternatives } from "../model/filter";
 import type { Row } from "../model/row";
 import { Tally } from "../model/tally";
-import { filter } from "./fields";
+import { filter, filterOf } from "./fields";
 import { assignments, lastUpdate, roster, rows } from "./fleet";
 import { query } from "./route";
 
@@ -36,14 +37,23 @@ export function subset(makePredicate: () => (row: Row) => boolean): ReadonlySign
   });
 }
 
-/** Follows the colours of all nodes in one of COLOUR_MODES. */
+/** The code of the rows that a legend does not count. */
+const UNCOUNTED = 255;
+
+/** Follows the colours of all nodes in one of COLOUR_MODES. Each category counts the nodes that the search would show with its term. */
 export function colouringBy(readMode: () => string): ReadonlySignal<Colouring> {
   const mode = computed(readMode);
   const scheme = computed(() => schemeOf(mode.value, () => assignments.value));
-  const track = tracker();
+  const classifyFound = computed(() => {
+    const [categories, classify] = scheme.value;
+    const { matches } = filterOf(withoutAlternatives(query.value, categories[0].term!));
+    return (row: Row) => (matches(row) ? classify(row) : UNCOUNTED);
+  });
+  const [trackAll, trackFound] = [tracker(), tracker()];
   return computed(() => {
     const [categories, classify] = scheme.value;
-    return colouringOf(categories, track(classify).tally);
+    const all = trackAll(classify).tally;
+    return { ...colouringOf(categories, query.value ? trackFound(classifyFound.value).tally : all), codes: all.codes };
   });
 }
 

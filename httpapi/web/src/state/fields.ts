@@ -57,13 +57,16 @@ const refusal = computed(() => judged.value.hint);
 /** The conductor's sentences about the nodes that the selector leaves out because their firmware versions cannot be compared. */
 export const incomparable = computed(() => (selectorWaits.value ? undefined : judged.value.leftOut));
 
-/** The compiled filter. */
-export const filter = computed(() => {
-  const search = compileFilter(splitQuery(query.value).search, listed.value);
+/** Compiles a query that has the same selector as the page's. */
+export function filterOf(text: string) {
+  const search = compileFilter(splitQuery(text).search, listed.value);
   if (!selector.value) return search;
   const ids = new Set(chosenIDs.value.match(/.{32}/g));
   return { ...search, matches: (row: Row) => ids.has(row.id) && search.matches(row), hint: search.hint ?? refusal.value };
-});
+}
+
+/** The compiled filter. */
+export const filter = computed(() => filterOf(query.value));
 
 /** The names of the fields that must be fetched for the page, joined by commas. */
 export const wantedFields = computed(() => {

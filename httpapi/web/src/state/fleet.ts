@@ -120,12 +120,12 @@ export function mergeAllocations(allocations: Allocation[]) {
   if (pending.changed.length) publish();
 }
 
-/** Gives each row its causes and alarms, which are listed by the nodes' names. */
-export function mergeCauses(causesOf: Map<string, string[]>, alarmsOf: Map<string, string[]>) {
+/** Gives each row one of its lists of causes, which are listed by the nodes' names. */
+export function mergeCauses(list: "causes" | "alarms" | "unacknowledged", causesOf: Map<string, string[]>) {
   const same = (a: readonly string[], b: readonly string[]) => a === b || a.join() === b.join();
   for (const row of roster.peek()) {
-    const [causes, alarms] = [causesOf.get(row.name) ?? NO_CAUSES, alarmsOf.get(row.name) ?? NO_CAUSES];
-    if (!same(causes, row.causes) || !same(alarms, row.alarms)) change(row, () => Object.assign(row, { causes, alarms }));
+    const causes = causesOf.get(row.name) ?? NO_CAUSES;
+    if (!same(causes, row[list])) change(row, () => (row[list] = causes));
   }
   if (pending.changed.length) publish();
 }

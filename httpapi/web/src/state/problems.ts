@@ -21,6 +21,8 @@ export async function readProblems() {
   // The ranges of a cause do not say which of its machines are acknowledged.
   const isMixed = causes.some((cause) => cause.acknowledged > 0 && isOpen(cause));
   const open = isMixed ? await readCauses("&unacknowledged=true") : causes.filter(isOpen);
-  mergeCauses(causesByNode(causes), causesByNode(open.filter(({ severity }) => severity === "critical")));
+  mergeCauses("causes", causesByNode(causes));
+  mergeCauses("unacknowledged", causesByNode(open));
+  mergeCauses("alarms", causesByNode(open.filter(({ severity }) => severity === "critical")));
   unacknowledged.value = causes.reduce((sum, { count, acknowledged }) => sum + count - acknowledged, 0);
 }
