@@ -15,7 +15,6 @@ import (
 	"ferrite/httpapi/internal/ops"
 	"ferrite/httpapi/policy"
 	"ferrite/internal/errcode"
-	"ferrite/internal/text/cell"
 	"ferrite/internal/text/hostrange"
 	"ferrite/node"
 	"ferrite/node/inventory/wire"
@@ -44,7 +43,8 @@ Three members change a node that exists already:
 - add_bmc: copy the driver_info of "node" to it, unless it is verified.
 - login: set these members of its driver_info, such as a corrected password, if its verification has failed.
 
-If the answer has "awaits", wait until the node is in that state, and send the same request again. A refusal is in "error" and "status".`
+If the answer has "awaits", wait until the node is in that state, and send the same request again. A refusal is in "error" and "status",
+and so is a serial number that is not the BMC's. A node that is about to be verified, or has failed that, also gets the other keys of its driver.`
 
 func enrollRoutes() []route {
 	enrollment := openapi.Object("names", "string", "bmcs", "string", "file", "string", "filename", "string", "defaults", "object", "only", "array of string", "manage", "bool",
@@ -95,15 +95,13 @@ func enrollMachines(r *request) error {
 			continue
 		}
 
-		m.Error = "" // the request itself decides
-		warnings, err := r.enrollPlanned(m)
-		if err != nil {
+		if err := r.enrollPlanned(m); err != nil {
 			status, text = r.statusOf(err)
 			m.Error = text
 			m.Code = ops.CodeOf(err)
 			m.Retry = errcode.RetryOf(m.Code)
 		}
-		for _, warning := range warnings {
+		for _, warning := range m.Warnings {
 			warned[warning] = append(warned[warning], m.Name)
 		}
 	}
@@ -149,20 +147,22 @@ func (r *request) planEnrollment() (plan wire.Plan, err error) {
 	return plan, nil
 }
 
-// enrollPlanned enrolls one machine of a plan, and returns the warnings about it.
-func (r *request) enrollPlanned(m *wire.Machine) ([]string, error) {
+// enrollPlanned enrolls one machine of a plan, and gives it its verdict.
+func (r *request) enrollPlanned(m *wire.Machine) error {
 	if m.Refusal != nil {
-		return nil, refuse(node.Conflict, "%s", m.Refusal)
+		return refuse(node.Conflict, "%s", m.Refusal)
 	}
 
 	outcome, err := r.arrive(m.Arrival)
 	if outcome.State != "" {
 		m.UUID = m.Arrival.UUID
 	}
-	if given := m.Arrival.Serial; given != "" && cell.Contradicts(given, outcome.Serial) {
-		return append(outcome.Warnings, node.WrongSerialReason(given, outcome.Serial)+"."), err
+	m.Take(outcome)
+	m.Verifying = outcome.Awaits != "" || outcome.State == node.Verifying
+	if m.Verifying {
+		m.VerificationError = ""
 	}
-	return outcome.Warnings, err
+	return err
 }
 
 // enrollMachine is POST /v1/x/enroll/machine. A refusal of the machine is part of the answer, which says how far the work has come.

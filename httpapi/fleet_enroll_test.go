@@ -211,3 +211,27 @@ func TestThePartsOfANewMachineMeetQuotaAndGuards(t *testing.T) {
 	assert.Equal(t, "blue-id", persistence.Of[inventory.VolumeTarget](c.store, arrivingID)[0].Project)
 	assert.Regexp(t, `/targets","node":"`+arrivingID+`","status":201.*CreateVolumeTarget`, c.audit.String())
 }
+
+func TestAnUploadIsNotToldOfTheCommandsFlags(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t, withPlanner)
+	w.want(200, "POST", "/v1/x/enroll", upload("name,bmc,bmc_password\nold,127.1.0.1,p\n", ""))
+	const fake = "name,driver,"
+	for _, c := range []struct {
+		status     int
+		body, want string
+	}{
+		{400, `{"names":"n1"}`, "address is missing"},
+		{400, `{"names":"n1","bmcs":"127.1.0.2"}`, "password is missing"},
+		{400, `{"names":"old","bmcs":"127.1.0.2"}`, "to correct enrolled nodes"},
+		{400, upload("name,redfish_address\nn1,127.1.0.2\n", ""), "does not read"},
+		{400, upload(fake+"target_raid_config\nn1,fake-hardware,{}\n", ""), "cannot have the field"},
+		{400, upload(fake+"oob_nic_mac_of_bmc\nn1,fake-hardware,52:54:00:00:00:01\n", ""), "bmc_mac"},
+		{200, upload(fake+"boot_interface\nn1,fake-hardware,nonesuch\n", ""), "not enabled"},
+		{200, upload(fake+"Status\nn1,fake-hardware,active\n", `,"ignore_other_columns":true`), "mapping in_use to no field"},
+	} {
+		text := w.want(c.status, "POST", "/v1/x/enroll/plan", c.body).text
+		assert.Contains(t, text, c.want)
+		assert.NotContains(t, text, "--")
+	}
+}

@@ -236,7 +236,7 @@ func TestSerialNumbersRevealSwappedRows(t *testing.T) {
 	enroll := fmt.Sprintf("node enroll -f in.csv --bmc-user admin --set bmc_password=password --bmc-port %d", bmcs.Addr(0).Port())
 	assert.Contains(t, transcript(enroll), "compared with the BMCs' only after verification")
 	assert.Regexp(t, `(?s)^0\n0 to change, 0 new, 3 unchanged\n.*n\[0-2\]: the serial number is not compared`, updateWith(t, rows(0, 2, 1), ""))
-	assert.Regexp(t, `^1\nmanageable, serial number confirmed: n0\nn1 failed: .*"sim-1", but the BMC reports "SIM-2" \(the file has that for n2`, transcript(enroll+" --wait"))
+	assert.Regexp(t, `^1\nmanageable, serial number confirmed: n0\nn1 failed: .*"sim-1", but the BMC reports "SIM-2"; the node is in maintenance.*the BMC's number for n2, so rows may be swapped`, transcript(enroll+" --wait"))
 	n, err := api.GetNode(t.Context(), "n1")
 	require.NoError(t, err)
 	assert.True(t, n.Maintenance)

@@ -4,6 +4,7 @@
 package main
 
 import (
+	"encoding/json"
 	"fmt"
 	"net/http"
 	"os"
@@ -71,6 +72,9 @@ func TestEveryWayOfEnrollingEndsAlike(t *testing.T) {
 		"single requests": func(t *testing.T, _ *client.Client, address string) {
 			typed(t, without(t, address, arrivalPath, http.StatusForbidden))
 		},
+		"a conductor of 0.9.0": func(t *testing.T, _ *client.Client, address string) {
+			typed(t, withoutVerdicts(t, address))
+		},
 		"killed between single requests": func(t *testing.T, api *client.Client, address string) {
 			killed(t, api, without(t, address, arrivalPath, http.StatusForbidden))
 		},
@@ -91,6 +95,7 @@ func TestEveryWayOfEnrollingEndsAlike(t *testing.T) {
 			var again wire.Plan
 			require.NoError(t, api.Do(t.Context(), http.MethodPost, "/v1/x/enroll", upload, &again))
 			assert.Contains(t, fmt.Sprint(again.Warnings), named)
+			assert.Regexp(t, `"SIM-9".*"SIM-2"; the node is in maintenance`, again.Machines[2].Error)
 		},
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -104,6 +109,24 @@ func TestEveryWayOfEnrollingEndsAlike(t *testing.T) {
 			checkArrivingRows(t, api)
 		})
 	}
+}
+
+// withoutVerdicts returns the address of a conductor that reports a serial number, and leaves the comparison to the command.
+func withoutVerdicts(t *testing.T, address string) string {
+	api := client.New(address, client.WithVersion("latest"))
+	t.Cleanup(api.Close)
+	return intercepting(t, address, func(w http.ResponseWriter, r *http.Request) bool {
+		if r.URL.Path != arrivalPath {
+			return false
+		}
+		var a wire.Arrival
+		var found wire.Arrived
+		assert.NoError(t, json.NewDecoder(r.Body).Decode(&a))
+		assert.NoError(t, api.Do(r.Context(), http.MethodPost, arrivalPath, a, &found))
+		found.SerialCheck, found.Error, found.Status = "", "", 0
+		assert.NoError(t, json.NewEncoder(w).Encode(found))
+		return true
+	})
 }
 
 func writeArrivingRows(t *testing.T) {

@@ -67,7 +67,7 @@ func quoted(names []string, most int) string {
 func checkCreatable(body map[string]any) error {
 	for _, name := range slices.Sorted(maps.Keys(body)) {
 		if f, ok := wire.Nodes.Field(name); ok && !f.Create {
-			return fmt.Errorf("a new node cannot have the field %s: remove the column, or use --ignore-columns %[1]s", name)
+			return fmt.Errorf("a new node cannot have the field %s: remove the column, or leave it out", name)
 		}
 	}
 	return nil

@@ -51,10 +51,10 @@ func (m *Machine) planProtection(e *Enrolled, allowed bool) {
 		m.Warnings = append(m.Warnings, fmt.Sprintf("in use (%s), so the node stays in state enroll, retired and in maintenance; %s", m.InUse, howToFree))
 	case e.showsUse(m.InUse):
 	case !allowed && e.takenAsFree() != "":
-		advice := m.file.advice(
+		next := advice(m.file.isUploaded(),
 			"add --allow mark. If the file is outdated, correct it; --ignore-columns in_use takes all rows as free, new ones too",
 			`choose "Mark released nodes again" (allow: ["mark"] in the API). If the file is outdated, correct it; mapping in_use to no field takes all rows as free, new ones too`)
-		m.notMarked = fmt.Sprintf("the file says in use (%s), but %s, so it is not marked and can be erased. If the machine is in use, %s", m.InUse, e.takenAsFree(), advice)
+		m.notMarked = fmt.Sprintf("the file says in use (%s), but %s, so it is not marked and can be erased. If the machine is in use, %s", m.InUse, e.takenAsFree(), next)
 	case e.InstanceUUID != "" && e.State == node.Available:
 		m.cannotMark("is reserved for an instance: remove that instance or allocation")
 	case !intake.Idle(e.State):

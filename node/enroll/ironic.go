@@ -79,7 +79,7 @@ func (im *Import) Records(names []string, drivers node.Catalog) (records []Recor
 			delete(r.Values, key)
 		}
 		im.Passwords.restore(r, drivers)
-		for _, problem := range slices.Concat(redacted(n, targets[id]), unsupported(r.Values, offered), held) {
+		for _, problem := range slices.Concat(redacted(n, targets[id]), unsupported(r.Values, offered, false), held) {
 			found.add(r.Source, problem)
 		}
 		records = append(records, r)

@@ -93,17 +93,25 @@ func checkByDriver(info map[string]any, reach node.Reach) error {
 	return nil
 }
 
-var errNoPassword = errors.New("the BMC password is missing: wanted --bmc-user and --bmc-password-file, or the column bmc_password (--user and --password-file are for the API)")
+var errNoPassword = errors.New("the BMC password is missing")
+
+func askForPassword(uploaded bool) string {
+	return errNoPassword.Error() + advice(uploaded,
+		": wanted --bmc-user and --bmc-password-file, or the column bmc_password (--user and --password-file are for the API)",
+		": wanted one for all machines, or the column bmc_password")
+}
 
 // checkLogin catches what would otherwise fail only when the BMC is first asked, or lock its account.
-func checkLogin(n *node.Node, drivers node.Drivers) error {
+func checkLogin(n *node.Node, drivers node.Drivers, uploaded bool) error {
 	reach := drivers.Of(n, "power").Reach
 	address, _ := n.DriverInfo[reach.Address].(string)
 	if strings.TrimSpace(address) == "" {
 		if other := keyOfOtherDriver(n.DriverInfo, "bmc", drivers, reach); other != "" {
-			return fmt.Errorf("the BMC address is in %s, which driver %s does not read: choose the driver with --driver or the column driver", other, n.Driver)
+			return fmt.Errorf("the BMC address is in %s, which driver %s does not read: choose the driver %s or the column driver",
+				other, n.Driver, advice(uploaded, "with --driver", "in the form"))
 		}
-		return errors.New("the BMC address is missing: wanted --bmc or the column bmc, or --leases with the column bmc_mac")
+		return errors.New("the BMC address is missing: wanted " +
+			advice(uploaded, "--bmc or the column bmc, or --leases with the column bmc_mac", "a range of addresses, or the column bmc"))
 	}
 	if err := checkAddress(address, drivers.Endpoint(n), reach); err != nil {
 		return err

@@ -162,7 +162,7 @@ func (m *Machine) readLogin(r Record, row body, n *node.Node, drivers node.Catal
 	case n.DriverInfo[infoKey(reach, "bmc_password")] == nil:
 		return errors.New("the BMC password is not in Ironic's answer: wanted the node in --bmc-passwords, or --bmc-password-file for all nodes")
 	}
-	if err := checkLogin(n, drivers.Drivers); errors.Is(err, errNoPassword) {
+	if err := checkLogin(n, drivers.Drivers, m.file.isUploaded()); errors.Is(err, errNoPassword) {
 		m.lacksPassword, m.Login = true, nil // an enrolled node needs none
 		return nil
 	} else if err != nil {

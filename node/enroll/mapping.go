@@ -34,7 +34,8 @@ type Mapping struct {
 	Ignore       []string // columns to leave out, under whichever heading
 	IgnoreOthers bool     // leave out the columns that a new node cannot have, instead of refusing them
 
-	fields map[string]string // by folded heading
+	fields   map[string]string // by folded heading
+	uploaded bool              // see input
 }
 
 // Map reads the column with a heading as a field, or leaves it out if the field is empty.
@@ -171,7 +172,7 @@ func (c Mapping) apply(l *listing) ([]Record, error) {
 				others[key] = append(others[key], words(value))
 			}
 		}
-		found[i].putInto(&r, allFree)
+		found[i].putInto(&r, allFree, c.uploaded)
 		marker.warnOfUnclear(&r, found[i])
 		if format != nil { // its columns have other meanings
 			r.columns = nil
@@ -180,7 +181,7 @@ func (c Mapping) apply(l *listing) ([]Record, error) {
 	}
 	l.warnings = append(l.warnings, c.publishedSecrets()...)
 	if !allFree && !replacesUse {
-		l.warnings = append(l.warnings, marker.guessWarnings()...)
+		l.warnings = append(l.warnings, marker.guessWarnings(c.uploaded)...)
 	}
 	if l.mergesRows && len(marker.marking) > 0 {
 		l.warnings = append(l.warnings, "the workbook has cells that are merged over several rows, and a mark of use in one protects only its first row: repeat it in each")

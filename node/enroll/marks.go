@@ -249,7 +249,7 @@ func (m *marker) warnOfUnclear(r *Record, found marks) {
 }
 
 // putInto gives a mapped record its final in_use. allFree says that the user has left that column out by its name.
-func (found marks) putInto(r *Record, allFree bool) {
+func (found marks) putInto(r *Record, allFree, uploaded bool) {
 	own, use := words(r.Values["in_use"]), found.certain
 	if own == "" {
 		use = cmp.Or(use, found.likely)
@@ -262,19 +262,23 @@ func (found marks) putInto(r *Record, allFree bool) {
 		r.Values["in_use"] = use
 	case own == "" && found.dropped != "" && !allFree:
 		r.warnings = append(r.warnings, fmt.Sprintf("the ignored column %.40q may show the machine as in use, but it is not marked and can be erased: "+
-			"if it is in use, say so in a column in_use; if all machines are free, --ignore-columns in_use ends this warning", found.dropped))
+			"if it is in use, say so in a column in_use; if all machines are free, %s ends this warning", found.dropped, howToTakeAllAsFree(uploaded)))
 	case own == "" && r.Values["instance_uuid"] != nil && !allFree:
 		r.warnings = append(r.warnings, "instance_uuid protects no disk: mark a machine that must not be erased in a column in_use")
 	}
 }
 
 // guessWarnings says how to overrule the columns that have given doubtful marks.
-func (m *marker) guessWarnings() (warnings []string) {
+func (m *marker) guessWarnings(uploaded bool) (warnings []string) {
 	for _, key := range slices.Sorted(maps.Keys(m.guessed)) {
 		warnings = append(warnings, fmt.Sprintf("the column %.40q is taken to show machines in use: if it means something else, "+
-			"remove it or name it in --ignore-columns; --ignore-columns in_use takes all machines as free", key))
+			"remove it%s; %s takes all machines as free", key, advice(uploaded, " or name it in --ignore-columns", ""), howToTakeAllAsFree(uploaded)))
 	}
 	return warnings
+}
+
+func howToTakeAllAsFree(uploaded bool) string {
+	return advice(uploaded, "--ignore-columns in_use", "mapping in_use to no field")
 }
 
 // markCells returns the cells of a table's row that can have a mark, by the keys of their own headings.

@@ -44,7 +44,7 @@ func CheckOffered(machines []*Machine, offered []wire.Driver) error {
 		if m.UUID != "" {
 			continue
 		}
-		for _, problem := range unsupported(m.Body, offered) {
+		for _, problem := range unsupported(m.Body, offered, false) {
 			found.add(m.Source, problem)
 		}
 	}
@@ -53,16 +53,17 @@ func CheckOffered(machines []*Machine, offered []wire.Driver) error {
 
 // unsupported names the driver and interfaces that Ferrite does not offer. Replacing them silently could, for example, turn off
 // network isolation.
-func unsupported(values map[string]any, offered []wire.Driver) (problems []string) {
+func unsupported(values map[string]any, offered []wire.Driver, uploaded bool) (problems []string) {
 	driver := textOf(values, "driver")
 	i := slices.IndexFunc(offered, func(d wire.Driver) bool { return d.Name == driver })
 	if i < 0 {
-		return []string{fmt.Sprintf("driver %.40q is not enabled in Ferrite: add it to enabled_hardware_types, or choose another with --driver", driver)}
+		return []string{fmt.Sprintf("driver %.40q is not enabled in Ferrite: add it to enabled_hardware_types, or choose another%s", driver, advice(uploaded, " with --driver", ""))}
 	}
 	for _, kind := range node.InterfaceKinds {
 		key, enabled := kind+"_interface", offered[i].Enabled[kind]
 		if name := textOf(values, key); name != "" && !slices.Contains(enabled, name) {
-			problems = append(problems, fmt.Sprintf("%s %.40q is not enabled in Ferrite: add it to enabled_%ss, or choose %s with --set %s=NAME", key, name, key, prose.Or(enabled), key))
+			how := advice(uploaded, " with --set "+key+"=NAME", "")
+			problems = append(problems, fmt.Sprintf("%s %.40q is not enabled in Ferrite: add it to enabled_%ss, or choose %s%s", key, name, key, prose.Or(enabled), how))
 		}
 	}
 	return problems

@@ -111,14 +111,15 @@ func Plan(records []Record, defaults map[string]any, enrolled []Enrolled, driver
 				m.addsBMC = true
 			} else if enrolledBMC != m.BMC && !m.lacksBMC {
 				found.add(m.Source, fmt.Sprintf("name %s belongs to an enrolled node with BMC %s, not %s", m.Name, cmp.Or(enrolledBMC, "none"), cmp.Or(m.BMC, "none")))
-				found.advice = `to correct enrolled nodes, use "ferrite node enroll --update FILE", or "ferrite node set NAME bmc=ADDRESS" (or bmc_port=PORT)`
+				found.advice = "to correct enrolled nodes, use " + advice(m.file.isUploaded(), `"ferrite node enroll --update FILE", or `, "") +
+					`"ferrite node set NAME bmc=ADDRESS" (or bmc_port=PORT)`
 			}
 		}
 		if m.UUID == "" {
 			m.keepSerial(r)
 		}
 		if m.lacksPassword && (m.UUID == "" || m.addsBMC) {
-			found.add(m.Source, errNoPassword.Error())
+			found.add(m.Source, askForPassword(m.file.isUploaded()))
 		}
 		m.planProtection(existing["UUID "+m.UUID], slices.Contains(allow, RiskMark))
 		m.warnOfTraits(existing["UUID "+m.UUID])

@@ -51,9 +51,11 @@ type input struct {
 	uploaded bool              // to the API, so that advice about flags does not help
 }
 
+func (f *input) isUploaded() bool { return f != nil && f.uploaded }
+
 // advice returns the words for a command line, or those for the dashboard and the API.
-func (f *input) advice(flags, uploaded string) string {
-	if f != nil && f.uploaded {
+func advice(isUploaded bool, flags, uploaded string) string {
+	if isUploaded {
 		return uploaded
 	}
 	return flags
@@ -134,7 +136,7 @@ func (c Mapping) records(name string, content []byte) (records []Record, err err
 	if err != nil {
 		return nil, errors.New(prose.Visible(name + ": " + err.Error()))
 	}
-	file := &input{name: filepath.Base(name), warnings: l.warnings, headings: map[string]string{}, leftOut: l.leftOut, lenient: l.lenient}
+	file := &input{name: filepath.Base(name), warnings: l.warnings, headings: map[string]string{}, leftOut: l.leftOut, lenient: l.lenient, uploaded: c.uploaded}
 	for _, heading := range l.headings {
 		file.headings[Key(heading)] = heading
 	}

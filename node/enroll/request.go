@@ -13,6 +13,7 @@ import (
 
 	"ferrite/internal/text/hostrange"
 	"ferrite/node"
+	"ferrite/node/enroll/intake"
 	"ferrite/node/inventory/wire"
 )
 
@@ -48,8 +49,9 @@ func PlanRequest(q wire.Enrollment, nodes []*node.Node, macs map[string][]string
 		}
 		defaults[TypedKey(column)] = value
 	}
-	enrolled := make([]Enrolled, len(nodes))
+	enrolled, byUUID := make([]Enrolled, len(nodes)), make(map[string]*node.Node, len(nodes))
 	for i, n := range nodes {
+		byUUID[n.UUID] = n
 		enrolled[i] = Enrolled{
 			UUID: n.UUID, Name: n.Name, Power: n.Interfaces["power"], DriverInfo: n.DriverInfo, MACs: macs[n.UUID],
 			State: n.ProvisionState, PowerState: n.PowerState, NetworkData: n.NetworkData, InstanceInfo: n.InstanceInfo, Traits: n.Traits,
@@ -69,27 +71,34 @@ func PlanRequest(q wire.Enrollment, nodes []*node.Node, macs map[string][]string
 	if err != nil {
 		return wire.Plan{}, err
 	}
-	machines := make([]wire.Machine, len(planned))
+	machines, rows := make([]wire.Machine, len(planned)), RowsOfSerials(planned)
 	for i, m := range planned {
 		machines[i] = wire.Machine{
 			Name: m.Name, BMC: m.BMC, MACs: m.MACs(), UUID: m.UUID, Unverified: m.Unverified(),
-			Arrival: m.Arrival(q.Manage), Refusal: m.Refusal,
+			Arrival: m.Arrival(q.Manage), Refusal: m.Refusal, RowOfSerial: rows,
 		}
-		if m.UUID == "" {
-			machines[i].Error = strings.Join(unsupported(m.Body, offered), "; ")
-		} else if m.Refusal != nil {
+		switch {
+		case m.UUID == "":
+			machines[i].Error = strings.Join(unsupported(m.Body, offered, true), "; ")
+		case m.Refusal != nil:
 			machines[i].Error = m.Refusal.Error()
+		default:
+			judge(&machines[i], byUUID[m.UUID])
 		}
 		for _, ip := range m.IPs {
 			machines[i].IPs = append(machines[i].IPs, ip.String())
 		}
 	}
-	warnings := Warnings(planned)
-	if slices.ContainsFunc(planned, func(m *Machine) bool { return m.Serial != "" && m.SerialIsAdvisory() }) {
-		warnings = append(warnings, `in this kind of file, a serial number that is not the BMC's holds no node: `+
-			`once the nodes are verified, "ferrite node enroll --update FILE --dry-run" compares them`)
+	return wire.Plan{Machines: machines, Warnings: Warnings(planned)}, nil
+}
+
+// judge gives a machine the verdict on its node as that is now.
+func judge(m *wire.Machine, n *node.Node) {
+	m.Take(intake.Enroll(m.Arrival, intake.Records{Node: n}).Outcome)
+	m.Verifying = n.ProvisionState == node.Verifying
+	if n.ProvisionState == node.Enroll {
+		m.VerificationError = n.LastError
 	}
-	return wire.Plan{Machines: machines, Warnings: warnings}, nil
 }
 
 func requestRecords(q wire.Enrollment) ([]Record, error) {
@@ -104,19 +113,20 @@ func requestRecords(q wire.Enrollment) ([]Record, error) {
 		if err != nil {
 			return nil, err
 		}
-		return FromRanges(names, q.BMCs)
+		records, err := FromRanges(names, q.BMCs)
+		form := &input{uploaded: true}
+		for i := range records {
+			records[i].file = form
+		}
+		return records, err
 	}
 	name := cmp.Or(q.Filename, "file")
 	name = name[max(0, len(name)-255):] // each record repeats it
-	mapping := Mapping{IgnoreOthers: q.IgnoreOtherColumns}
+	mapping := Mapping{IgnoreOthers: q.IgnoreOtherColumns, uploaded: true}
 	for _, heading := range slices.Sorted(maps.Keys(q.Columns)) {
 		if err := mapping.Map(heading, q.Columns[heading]); err != nil {
 			return nil, err
 		}
 	}
-	records, err := mapping.records(name, q.File)
-	if err == nil {
-		records[0].file.uploaded = true
-	}
-	return records, err
+	return mapping.records(name, q.File)
 }

@@ -4,11 +4,11 @@
 package enroll
 
 import (
-	"fmt"
 	"strings"
 
 	"ferrite/internal/text/cell"
 	"ferrite/node"
+	"ferrite/node/inventory/wire"
 )
 
 // serialOf returns the serial number in a row; "" = it has none, or only a word like TBD.
@@ -41,13 +41,13 @@ func CompareSerials(given, reported string) Agreement {
 	return NotComparable
 }
 
-// SerialMismatch words a difference. other says where else the numbers occur; "" = nowhere.
-func SerialMismatch(given, reported, other string) string {
-	text := fmt.Sprintf("the file has the serial number %.60q, but the BMC reports %.60q", given, reported)
-	if other != "" {
-		text += fmt.Sprintf(" (%s, so rows may be swapped)", other)
+// RowsOfSerials returns the names of machines by their serial numbers.
+func RowsOfSerials(machines []*Machine) wire.RowOfSerial {
+	rows := wire.RowOfSerial{}
+	for _, m := range machines {
+		rows[strings.ToLower(m.Serial)] = m.Name
 	}
-	return text
+	return rows
 }
 
 // SerialIsAdvisory reports whether a serial number that differs is only a warning. Such a file was read without that column before 0.4.0.

@@ -210,7 +210,7 @@ func (g guesser) setting(key string, values []string) (field, remark string) {
 	case LooksSecret(key):
 		return "", ""
 	case ofBMC && strings.Contains(key, "mac") && each(values, isMAC):
-		return "bmc_mac", "--leases finds the BMC by it"
+		return "bmc_mac", "the command finds the BMC by it in a file of DHCP leases"
 	case reader != "" && !strings.Contains(key, "_mac"): // see Key
 		return reader + "." + foldedPath(key), "there it takes effect"
 	case (choosesDisk(key) || key == "disk") && each(values, begins("/dev/disk/by-path/")):

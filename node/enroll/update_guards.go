@@ -14,6 +14,7 @@ import (
 	"ferrite/internal/text/cell"
 	"ferrite/internal/text/prose"
 	"ferrite/node"
+	"ferrite/node/enroll/intake"
 )
 
 // isProtection reports whether a cell keeps Ferrite away from a machine. A file can set it, but never lift it (F2).
@@ -156,8 +157,8 @@ func (r *rowUpdate) compareSerial() {
 	default:
 		var other string
 		if n := r.updater.bySerial[strings.ToLower(given)]; n != nil {
-			other = "the first is that of " + n.label()
+			other = " (the first is that of " + n.label() + ", so rows may be swapped)"
 		}
-		r.refuse("%s: correct the row, or add --ignore-columns serial", SerialMismatch(given, reported, other))
+		r.refuse("%s%s: correct the row, or add --ignore-columns serial", intake.SerialMismatch(given, reported), other)
 	}
 }

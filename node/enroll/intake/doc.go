@@ -6,7 +6,7 @@
 // # Usage
 //
 // [Enroll] and [TakeOver] hold what a source knows against the [Records] of its node, and return the next [Stage]. A stage ends where
-// the node has to wait for its BMC. Package ops checks and commits it.
+// the node has to wait for its BMC. Package ops checks and commits it. The outcome of the last stage is the verdict that every client shows.
 //
 // # Concurrency
 //

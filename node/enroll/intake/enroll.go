@@ -4,10 +4,7 @@
 package intake
 
 import (
-	"bytes"
-	"encoding/json"
 	"maps"
-	"slices"
 	"strings"
 
 	"ferrite/internal/text/cell"
@@ -26,7 +23,7 @@ func Enroll(a wire.Arrival, r Records) Stage {
 			return p.Stage
 		}
 		p.complete()
-		p.Outcome.Unapplied = unapplied(a.Node, r.Node)
+		p.Outcome.Unapplied = unapplied(a.Node, p.n)
 	}
 	p.addMissing(Ports, "address", a.Ports)
 
@@ -38,6 +35,7 @@ func Enroll(a wire.Arrival, r Records) Stage {
 	case state == node.Manageable:
 		p.compareLate()
 	}
+	p.Outcome = JudgeSerial(a, p.Outcome)
 	return p.result()
 }
 
@@ -66,8 +64,7 @@ func (p *planner) compareLate() {
 		p.Protection = append(p.Protection, SetMaintenance{Reason: node.WrongSerialReason(p.a.Serial, p.Outcome.Serial), Suspect: true})
 		p.Outcome.Held = true
 	case !contradicts && p.n.Suspect:
-		p.warn(`The node is held in maintenance, because its machine may be in use. Read why with "ferrite node show", ` +
-			`and end that with "ferrite node maintenance off NAME --even-if-in-use".`)
+		p.warn("The node is held in maintenance, because its machine may be in use. Read the reason before you end that.")
 	}
 
 	if p.expectsSerial() {
@@ -106,6 +103,9 @@ func (p *planner) complete() {
 		a.Login, a.AddBMC = nil, false
 	}
 	info := map[string]any{}
+	if a.Manage || n.LastError != "" {
+		info = otherSettings(p.givenDriverInfo(), n)
+	}
 	if a.AddBMC {
 		maps.Copy(info, p.givenDriverInfo())
 	}
@@ -124,6 +124,9 @@ func (p *planner) complete() {
 		info[node.ExpectedSerialKey] = a.Serial
 	}
 	p.patch(set("/driver_info/", info))
+	for key, value := range info {
+		n.DriverInfo = node.With(n.DriverInfo, key, value)
+	}
 	if a.Advisory {
 		p.forgetExpectedSerial()
 	}
@@ -134,31 +137,4 @@ func (p *planner) complete() {
 	if a.Maintenance != "" && n.Maintenance && n.MaintenanceReason == "" {
 		p.write(SetMaintenance{Reason: a.Maintenance})
 	}
-}
-
-// unapplied names the descriptive columns in which the given fields differ from an enrolled node.
-func unapplied(fields map[string]any, n *node.Node) (columns []string) {
-	for field, stored := range map[string]map[string]any{"extra": n.Extra, "properties": n.Properties} {
-		given, _ := fields[field].(map[string]any)
-		for key, value := range given {
-			if !sameJSON(value, stored[key]) {
-				columns = append(columns, field+"."+key)
-			}
-		}
-	}
-	if class := node.Text(fields["resource_class"]); class != "" && class != n.ResourceClass {
-		columns = append(columns, "resource_class")
-	}
-	if data, _ := fields["network_data"].(map[string]any); len(data) > 0 && !sameJSON(data, n.NetworkData) {
-		columns = append(columns, "ip")
-	}
-
-	slices.Sort(columns)
-	return columns
-}
-
-func sameJSON(a, b any) bool {
-	first, _ := json.Marshal(a) // both came from text
-	second, _ := json.Marshal(b)
-	return bytes.Equal(first, second)
 }

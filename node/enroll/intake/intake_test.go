@@ -141,3 +141,38 @@ func TestANodeInUseGetsTheCorrectedLoginOrAWarning(t *testing.T) {
 	n.LastError = "the BMC refused the login"
 	assert.Equal(t, "/driver_info/ipmi_password=right", told(Enroll(a, Records{Node: n})))
 }
+
+func TestAColumnTakesEffectOrIsNamed(t *testing.T) {
+	a := wire.Arrival{Manage: true, Node: map[string]any{
+		"owner": "lab", "conductor_group": "A", "deploy_interface": "fake", "retired": true,
+		"driver_info": map[string]any{"redfish_verify_ca": false, "redfish_address": "bmc", "redfish_password": "p"},
+	}}
+	n := &node.Node{ProvisionState: node.Enroll, ConductorGroup: "a", Interfaces: map[string]string{"deploy": "direct"}}
+	stage := Enroll(a, Records{Node: n})
+	assert.Equal(t, "/driver_info/redfish_verify_ca=false manage", told(stage))
+	assert.Equal(t, []string{"deploy_interface", "owner"}, stage.Outcome.Unapplied)
+
+	n.ProvisionState = node.Manageable
+	stage = Enroll(a, Records{Node: n})
+	assert.Empty(t, told(stage))
+	assert.Equal(t, []string{"deploy_interface", "driver_info.redfish_verify_ca", "owner"}, stage.Outcome.Unapplied)
+}
+
+func TestTheVerdictOnASerialNumber(t *testing.T) {
+	for _, c := range []struct {
+		a               wire.Arrival
+		want            wire.SerialCheck
+		fails, warnings bool
+	}{
+		{wire.Arrival{}, "", false, false},
+		{wire.Arrival{Serial: "b1"}, wire.SerialConfirmed, false, false},
+		{wire.Arrival{Serial: "5.254E+11"}, wire.SerialNotCompared, false, false},
+		{wire.Arrival{Serial: "A1"}, wire.SerialDiffers, true, false},
+		{wire.Arrival{Serial: "A1", Advisory: true}, wire.SerialDiffers, false, true},
+	} {
+		found := Enroll(c.a, Records{Node: &node.Node{ProvisionState: node.Active, Hardware: &node.Summary{Serial: "B1"}}}).Outcome
+		assert.Equal(t, c.want, found.SerialCheck, c.a)
+		assert.Equal(t, c.fails, found.Error != "", c.a)
+		assert.Equal(t, c.warnings, len(found.Warnings) > 0, c.a)
+	}
+}

@@ -47,13 +47,25 @@ type Arrived struct {
 	Created bool       `json:"created"`
 	Awaits  node.State `json:"awaits,omitempty"` // send the arrival again when the node has reached this state; "" = all is done
 
-	Serial    string   `json:"serial,omitempty"`    // that the BMC has reported
-	Held      bool     `json:"held,omitempty"`      // the machine may be in use against its record
-	Unapplied []string `json:"unapplied,omitempty"` // the columns in which an enrolled node keeps other values
-	Warnings  []string `json:"warnings,omitempty"`  // whole sentences without the node's name
+	Serial string `json:"serial,omitempty"` // that the BMC has reported
+	Held   bool   `json:"held,omitempty"`   // the machine may be in use against its record
+
+	SerialCheck SerialCheck `json:"serial_check,omitempty"` // "" = no number was given, or the work goes on
+	Unapplied   []string    `json:"unapplied,omitempty"`    // the columns in which an enrolled node keeps other values
+	Warnings    []string    `json:"warnings,omitempty"`     // whole sentences without the node's name
 
 	Error  string `json:"error,omitempty"`
 	Status int    `json:"status,omitempty"` // with which Ironic's routes give that error
 	Code   string `json:"code,omitempty"`
 	Retry  string `json:"retry,omitempty"`
 }
+
+// SerialCheck says how the serial number of a source compares with the one that the BMC has reported.
+type SerialCheck string
+
+// The results.
+const (
+	SerialConfirmed   SerialCheck = "confirmed"
+	SerialNotCompared SerialCheck = "not compared"
+	SerialDiffers     SerialCheck = "differs"
+)

@@ -3,6 +3,8 @@
 
 package wire
 
+import "strings"
+
 // Enrollment is the body of POST /v1/x/enroll and /v1/x/enroll/plan. It has either a file or names.
 type Enrollment struct {
 	File     []byte            `json:"file"`     // base64 in JSON, so that any encoding survives
@@ -37,6 +39,31 @@ type Machine struct {
 	IPs        []string `json:"ips,omitempty"`        // of the column ip
 	Unverified string   `json:"unverified,omitempty"` // why it stays in state enroll despite Manage
 
-	Arrival Arrival `json:"-"`
-	Refusal error   `json:"-"` // why it cannot be protected, so that nothing is written for it
+	Verifying         bool        `json:"verifying,omitempty"`          // a later plan has its verdict
+	VerificationError string      `json:"verification_error,omitempty"` // why its last verification has failed
+	SerialCheck       SerialCheck `json:"serial_check,omitempty"`       // as in Arrived, like the next two
+	Unapplied         []string    `json:"unapplied,omitempty"`
+	Warnings          []string    `json:"warnings,omitempty"`
+
+	RowOfSerial RowOfSerial `json:"-"`
+	Arrival     Arrival     `json:"-"`
+	Refusal     error       `json:"-"` // why it cannot be protected, so that nothing is written for it
+}
+
+// Take copies the conductor's verdict.
+func (m *Machine) Take(found Arrived) {
+	m.SerialCheck, m.Unapplied, m.Warnings = found.SerialCheck, found.Unapplied, found.Warnings
+	m.Error, m.Code, m.Retry = m.RowOfSerial.Explain(found), found.Code, found.Retry
+}
+
+// RowOfSerial has the names of the machines of one input, by their serial numbers in lower case.
+type RowOfSerial map[string]string
+
+// Explain returns the error of a machine, and adds the row that has the serial number of its BMC.
+func (rows RowOfSerial) Explain(found Arrived) string {
+	other := rows[strings.ToLower(found.Serial)]
+	if found.Error == "" || found.SerialCheck != SerialDiffers || other == "" {
+		return found.Error
+	}
+	return found.Error + "; the file has the BMC's number for " + other + ", so rows may be swapped"
 }

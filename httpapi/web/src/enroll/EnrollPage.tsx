@@ -12,6 +12,9 @@ import { Plan } from "./Plan";
 
 const SOURCES = ["form", "file"];
 
+/** Lets the user choose the same file again after editing it. */
+const forgetFile = (event: Event) => void ((event.currentTarget as HTMLInputElement).value = "");
+
 /** Enrolls machines from ranges or a file, after a check of the whole input. */
 export function EnrollPage() {
   const [plan, setPlan] = useState<Enrollment>();
@@ -43,7 +46,7 @@ export function EnrollPage() {
             <>
               <label>
                 CSV, Excel (.xlsx), YAML or JSON file
-                <input type="file" name="file" required />
+                <input type="file" name="file" required onClick={forgetFile} />
               </label>
               <p class="muted">
                 Columns: <code>name, bmc, mac, ip, rack</code> or any field of a node. Inventories of NetBox, Bifrost, TripleO, MAAS and
@@ -81,6 +84,10 @@ export function EnrollPage() {
               <input name="bmc_port" type="number" min={1} max={65535} placeholder="default" />
             </label>
           </div>
+          <label key="certificate" class="inline">
+            <input type="checkbox" name="redfish_verify_ca" value="false" />
+            Accept any certificate of a Redfish BMC, such as a self-signed one
+          </label>
           <div key="node" class="fields">
             <label>
               Driver

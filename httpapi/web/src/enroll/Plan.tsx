@@ -1,8 +1,9 @@
 // Copyright 2026 The Ferrite Authors
 // SPDX-License-Identifier: Apache-2.0
 
-import { useState } from "preact/hooks";
+import { useEffect, useRef, useState } from "preact/hooks";
 import { enroll, type Enrollment, type Machine } from "../api/enroll";
+import { messageOf } from "../api/http";
 import { count, number } from "../model/format";
 import { nodeHref } from "../model/route";
 import { findRow } from "../state/fleet";
@@ -11,17 +12,21 @@ import { Mark } from "../ui/Mark";
 
 const MAX_SHOWN = 200;
 
-function failedVerification({ uuid }: Machine): boolean {
-  const row = uuid ? findRow(uuid) : undefined;
-  return row?.provision === "enroll" && row.error !== "";
+const failureOf = (machine: Machine) => machine.error ?? machine.verification_error;
+
+function warningsOf({ warnings = [], unapplied }: Machine): string[] {
+  return unapplied ? [...warnings, `Not changed, because the node is enrolled already: ${unapplied.join(", ")}.`] : warnings;
 }
 
+/** Failures come first, then warnings, then the machines that are being verified. */
+const rankOf = (machine: Machine) => (failureOf(machine) ? 0 : machine.verifying ? 2 : warningsOf(machine).length ? 1 : 3);
+
 function MachineTable({ machines }: { machines: Machine[] }) {
-  const failedFirst = [...machines].sort((a, b) => Number(!a.error) - Number(!b.error));
+  const failedFirst = [...machines].sort((a, b) => rankOf(a) - rankOf(b));
   const withIPs = machines.some((machine) => machine.ips);
   return (
     <>
-      <table>
+      <table class="enrolled">
         <thead>
           <tr>
             <th>Name</th>
@@ -29,11 +34,12 @@ function MachineTable({ machines }: { machines: Machine[] }) {
             <th>New ports</th>
             {withIPs && <th>IP</th>}
             <th>State</th>
-            <th>Error</th>
+            <th>Findings</th>
           </tr>
         </thead>
         <tbody>
-          {failedFirst.slice(0, MAX_SHOWN).map(({ name, bmc, macs, ips, uuid, error, unverified }) => {
+          {failedFirst.slice(0, MAX_SHOWN).map((machine) => {
+            const { name, bmc, macs, ips, uuid, unverified, serial_check } = machine;
             const row = uuid ? findRow(uuid) : undefined;
             return (
               <tr key={name}>
@@ -48,7 +54,13 @@ function MachineTable({ machines }: { machines: Machine[] }) {
                   {row?.provision ?? "new"}
                   {unverified && `, ${unverified}`}
                 </td>
-                <td class="wide bad">{error ?? row?.error}</td>
+                <td class="wide">
+                  {failureOf(machine) && <p class="bad">{failureOf(machine)}</p>}
+                  {warningsOf(machine).map((warning) => (
+                    <p key={warning}>Warning: {warning}</p>
+                  ))}
+                  {serial_check && !failureOf(machine) && <p class="muted">Serial number {serial_check}</p>}
+                </td>
               </tr>
             );
           })}
@@ -59,27 +71,76 @@ function MachineTable({ machines }: { machines: Machine[] }) {
   );
 }
 
+function Summary({ results, total, onBack }: { results: Machine[]; total: number; onBack: () => void }) {
+  const [failed, warned, verifying] = [0, 1, 2].map((rank) => results.filter((machine) => rankOf(machine) === rank).length);
+  const unverified = results.filter((machine) => machine.verification_error).length;
+  const ended = results.length - verifying;
+  return (
+    <>
+      <p role="status">
+        Enrolled {number(ended - failed)} of {count(total, "machine")}
+        {warned > 0 && `, ${number(warned)} with warnings`}
+        {failed > 0 && `, ${number(failed)} failed`}
+        {verifying > 0 && `, ${number(verifying)} being verified`}.
+      </p>
+      {unverified > 0 && (
+        <p class="error" role="alert">
+          Verification failed for {count(unverified, "node")}. Correct the login or the other values, and enroll the same machines again.
+        </p>
+      )}
+      {ended < total && <progress aria-label="Progress" value={ended} max={total} />}
+      {results.length === total && (
+        <div class="buttons">
+          <a class="button" href="#nodes">
+            Show nodes
+          </a>
+          <button onClick={onBack}>{failed > 0 ? "Correct the input" : "Enroll more"}</button>
+        </div>
+      )}
+    </>
+  );
+}
+
 /** The checked machines, and what becomes of each once the user enrolls them. */
 export function Plan({ plan, onBack }: { plan: Enrollment; onBack: () => void }) {
-  const [results, setResults] = useState<Machine[]>();
+  const [results, setResults] = useState<Map<string, Machine>>();
+  const [interruption, setInterruption] = useState("");
+  const isShown = useRef(true);
+  useEffect(() => () => void (isShown.current = false), []);
   const total = plan.machines.length;
   const existing = plan.machines.filter((machine) => machine.uuid).length;
-  const failed = results?.filter((machine) => machine.error).length ?? 0;
-  const unverified = results?.filter(failedVerification).length ?? 0;
 
   async function start({ manage }: Record<string, string>) {
-    setResults([]);
-    for await (const batch of enroll(plan, !!manage)) setResults((before = []) => [...before, ...batch]);
+    setResults(new Map());
+    try {
+      for await (const latest of enroll(plan, !!manage)) {
+        if (latest.size === total && !isShown.current) return;
+        setResults(latest);
+      }
+    } catch (error) {
+      setInterruption(`${messageOf(error)} Check the input again to see which machines are enrolled.`);
+    }
   }
 
   return (
     <>
       <div class="card">
-        {!results ? (
+        {interruption ? (
+          <>
+            <p class="error" role="alert">
+              {interruption}
+            </p>
+            <div class="buttons">
+              <button onClick={onBack}>Back</button>
+            </div>
+          </>
+        ) : results ? (
+          <Summary results={[...results.values()]} total={total} onBack={onBack} />
+        ) : (
           <Form submit={`Enroll ${count(total, "machine")}`} onSubmit={start} onCancel={onBack}>
             <p role="status">
               {number(total - existing)} new, {number(existing)} already enrolled. Nothing has been written yet.
-              {existing > 0 && " Enrolled nodes keep their BMC login."}
+              {existing > 0 && " An enrolled node gets the BMC login again only if its verification has failed."}
             </p>
             {plan.warnings?.map((warning) => (
               <p key={warning} class="error" role="alert">
@@ -91,32 +152,9 @@ export function Plan({ plan, onBack }: { plan: Enrollment; onBack: () => void })
               Verify the BMC logins and make the nodes manageable
             </label>
           </Form>
-        ) : (
-          <>
-            <p role="status">
-              Enrolled {number(results.length - failed)} of {count(total, "machine")}
-              {failed > 0 && `, ${number(failed)} failed`}.
-            </p>
-            {unverified > 0 && (
-              <p class="error" role="alert">
-                Verification failed for {count(unverified, "node")}. To correct a login, select the nodes and choose Set BMC login in the
-                Maintenance menu, then Manage in the Provision menu.
-              </p>
-            )}
-            {results.length < total ? (
-              <progress aria-label="Progress" value={results.length} max={total} />
-            ) : (
-              <div class="buttons">
-                <a class="button" href="#nodes">
-                  Show nodes
-                </a>
-                <button onClick={onBack}>Enroll more</button>
-              </div>
-            )}
-          </>
         )}
       </div>
-      <MachineTable machines={results?.length ? results : plan.machines} />
+      <MachineTable machines={results?.size ? [...results.values()] : plan.machines} />
     </>
   );
 }

@@ -24,6 +24,7 @@ import (
 	"ferrite/internal/text/textfile"
 	"ferrite/node/enroll"
 	"ferrite/node/inventory/pace"
+	"ferrite/node/inventory/wire"
 )
 
 // enrollment holds the options of "node enroll".
@@ -37,7 +38,7 @@ type enrollment struct {
 	set, columns                           []string
 	dryRun                                 bool
 
-	rowOfSerial map[string]string // the names of the machines, by their serial numbers in lower case
+	rowOfSerial wire.RowOfSerial
 	single      singleRequests
 	warnings    nodeWarnings
 }
@@ -62,7 +63,7 @@ A node that has been released or made available is not marked again without --al
 
 Nothing is written if a name, BMC, MAC or IP address occurs twice, in the input or among the enrolled nodes. A node that exists with
 the same name and BMC only gets its missing ports, so the command can be repeated. With --wait, a node that failed verification
-also gets the BMC user and password again.
+also gets the BMC user, the password and the other keys of its driver again.
 
 --from-ironic copies the named nodes, or all, with their UUIDs, ports, port groups and traits. The copies stay in state enroll,
 and those in use are marked so. --wait takes them over with their instances, VIFs, volumes and allocations: they must be in
@@ -172,7 +173,10 @@ func (e *enrollment) checkNew(c *cobra.Command, api *client.Client, machines []*
 	} else if client.Status(err) != http.StatusForbidden { // a project may create nodes, but not list drivers
 		return cmdutil.Explain(err, e.API)
 	}
-	ui.Warn(c.ErrOrStderr(), e.noteSerials(machines)...)
+	e.rowOfSerial = enroll.RowsOfSerials(machines)
+	if !e.Wait && slices.ContainsFunc(machines, func(m *enroll.Machine) bool { return m.Serial != "" && m.UUID == "" }) {
+		ui.Warn(c.ErrOrStderr(), "serial numbers are compared with the BMCs' only after verification: repeat the command with --wait")
+	}
 	return nil
 }
 

@@ -19,6 +19,7 @@ import (
 	"ferrite/internal/sched/ctxtime"
 	"ferrite/node"
 	"ferrite/node/enroll"
+	"ferrite/node/enroll/intake"
 	"ferrite/node/inventory/wire"
 )
 
@@ -45,8 +46,14 @@ func (e *enrollment) bring(ctx context.Context, api *client.Client, m *enroll.Ma
 		}
 
 		if found.Awaits == "" {
+			if found.SerialCheck == "" { // a conductor of 0.9.0 gives only the facts
+				found = intake.JudgeSerial(a, found)
+			}
 			e.warnings.add(m.Name, found.Warnings)
-			return e.withSerial(e.endOf(m, isNew, found), m, found)
+			if found.Error != "" {
+				return "", batch.NotSent(errors.New(e.rowOfSerial.Explain(found)))
+			}
+			return e.endOf(m, isNew, found), nil
 		}
 		if err := e.awaitStage(ctx, api, m.Name, found); err != nil {
 			return "", err
@@ -81,7 +88,7 @@ func (e *enrollment) send(ctx context.Context, api *client.Client, a wire.Arriva
 	switch {
 	case e.single.stepsIn(err):
 		return e.single.send(ctx, api, a)
-	case found.Error != "":
+	case found.Error != "" && found.SerialCheck == "": // otherwise the request was carried out
 		return found, &client.Error{
 			Method: http.MethodPost, Path: path, Status: found.Status, Text: found.Error, ErrorCode: found.Code,
 		}
@@ -134,6 +141,13 @@ func (e *enrollment) endOf(m *enroll.Machine, isNew bool, found wire.Arrived) st
 	if !isNew && len(found.Unapplied) > 0 {
 		end += fmt.Sprintf(" (%s not changed, use --update)", ui.Plain(strings.Join(found.Unapplied, ", ")))
 	}
+	hasNote := e.Wait && found.SerialCheck != ""
+	if m.SerialIsAdvisory() { // scripts know the outcomes of such files
+		hasNote = hasNote && found.SerialCheck == wire.SerialDiffers
+	}
+	if hasNote {
+		end += serialNote(found.SerialCheck)
+	}
 	return end
 }
 
@@ -148,5 +162,5 @@ func enrollHint(failed []string, machines map[string]*enroll.Machine) string {
 	if created == 0 {
 		return ""
 	}
-	return fmt.Sprintf(`the node exists for %d of them: correct the cause and repeat this command, which with --wait also replaces a refused login ("ferrite node set" changes an address, or a password that has been changed since)`, created)
+	return fmt.Sprintf(`the node exists for %d of them: correct the cause and repeat this command, which with --wait also replaces a refused login ("ferrite node set" changes an address, or a password that has been changed since; --update applies a corrected file)`, created)
 }

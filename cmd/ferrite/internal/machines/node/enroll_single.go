@@ -5,6 +5,8 @@ package node
 
 import (
 	"context"
+	"encoding/json"
+	"errors"
 	"fmt"
 	"net/http"
 	"slices"
@@ -136,9 +138,14 @@ func restoreCleaning(ctx context.Context, api *client.Client, a wire.Arrival) er
 }
 
 func (s *singleRequests) read(ctx context.Context, api *client.Client, a wire.Arrival) (r intake.Records, _ error) {
-	n, err := api.GetNode(ctx, a.UUID)
+	raw, _, err := api.RawNodeWithETag(ctx, a.UUID)
 	if err != nil {
 		return r, unlessMissing(err)
+	}
+	var n client.Node
+	var fields map[string]any
+	if err := errors.Join(json.Unmarshal(raw, &n), json.Unmarshal(raw, &fields)); err != nil {
+		return r, err
 	}
 	r.Node = &node.Node{
 		UUID: n.UUID, ProvisionState: n.ProvisionState, TargetProvisionState: n.TargetProvisionState, LastError: n.LastError,
@@ -147,6 +154,11 @@ func (s *singleRequests) read(ctx context.Context, api *client.Client, a wire.Ar
 		InstanceUUID: n.InstanceUUID, InstanceInfo: n.InstanceInfo, Lessee: n.Lessee, Protected: n.Protected,
 		PlacedOwner: n.Owner, AutomatedClean: n.AutomatedClean,
 		Maintenance: n.Maintenance, MaintenanceReason: n.MaintenanceReason, Retired: n.Retired, RetiredReason: n.RetiredReason,
+	}
+	for name := range a.Node {
+		if f := intake.PlainField(name); f != nil {
+			_ = f.Set(r.Node, fields[name]) // the conductor has accepted that value
+		}
 	}
 	if _, verified := s.verified.Load(a.UUID); verified && a.Ironic == nil && n.PowerState == node.PowerOn {
 		r.Node.Newcomer = node.NewcomerRunning
