@@ -21,6 +21,8 @@ func TestAFailureLinksToTheRamdisksLogs(t *testing.T) {
 	s.call("POST", "ports", map[string]any{"node_uuid": n["uuid"], "address": mac})
 	p := browse(t, s.url()+"/ui/#node=n1&tab=logs")
 	p.sees("main", "No ramdisk logs were found. By default, they are kept only after a failure")
+	p.audit("no-ramdisk-logs")
+	p.auditOnPhone("no-ramdisk-logs")
 	p.click("Events")
 	for _, move := range [][2]string{{"manage", "manageable"}, {"inspect", "inspect wait"}} {
 		s.call("PUT", "nodes/n1/states/provision", map[string]any{"target": move[0]})
