@@ -79,3 +79,24 @@ func TestMoreThanFiftyNodesAreInstalledByAJob(t *testing.T) {
 		assert.Len(t, jobs, row.jobs, row.line)
 	}
 }
+
+func TestAnAnswerToARebuildDoesNotCoverANewerInstance(t *testing.T) { // J7
+	slow.Test(t, "simulated machines boot several times")
+	api := inspectedRack(t)
+	succeeds(t, "node enroll n[4-52] --driver fake-hardware --yes")
+	succeeds(t, "node deploy n[1-2] --image a --wait")
+	assert.Contains(t, typeCommand(t, "node deploy n[1-52] --image a --wait").press("y\ny\n").end(1), "active: n3\n")
+
+	for line, want := range map[string]string{
+		"node rebuild n1 --image b":      "n1 failed: .*has changed since",
+		"node rebuild n[1-52] --image b": "Nothing was done: node n1 has changed since the plan was shown",
+	} {
+		s := typeCommand(t, line)
+		s.question()
+		succeeds(t, "node rebuild n1 --wait")
+		assert.Regexp(t, want, s.press("y\n").end(1), line)
+		for _, name := range []string{"n1", "n2"} {
+			assert.Equal(t, "a", readNode(t, api, name).InstanceInfo["image_name"], line)
+		}
+	}
+}

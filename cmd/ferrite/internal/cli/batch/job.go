@@ -169,11 +169,11 @@ func (m *Runner) startJob(ctx context.Context, names []string) (*client.Job, err
 		return job, nil
 	case mayHaveStarted(err):
 		return nil, fmt.Errorf("%w; the job may have started: see \"ferrite job show %s\" before trying again", cmdutil.Explain(err, m.API), q.UUID)
-	case j.operation.Job != nil && !m.InsistsOnJob() && client.CodeOf(err) != errcode.NoInterval:
+	case client.CodeOf(err) == errcode.InUseExceeded, client.CodeOf(err) == errcode.NoInterval: // single requests must not get around that
+		return nil, ExplainJob(err, m.API)
+	case j.operation.Job != nil && !m.InsistsOnJob():
 		return nil, nil
 	case j.required, j.fieldTerms != "" && client.Status(err) == http.StatusBadRequest: // the nodes may no longer match
-		return nil, ExplainJob(err, m.API)
-	case client.CodeOf(err) == errcode.InUseExceeded: // single requests must not get around that
 		return nil, ExplainJob(err, m.API)
 	default:
 		return nil, nil
