@@ -29,20 +29,6 @@ type Planner func(q wire.Enrollment, nodes []*node.Node, macs map[string][]strin
 const arrivalHelp = `The caller needs the right to create the node, and the rights of the single requests that would make the same changes.
 The audit log names those requests. Rights and values are checked before the first write, and a new node is stored together with its ports.
 
-- uuid: choose one for a new node, so that you can repeat the request.
-- node, ports: the bodies of POST /v1/nodes and POST /v1/ports.
-- traits, maintenance_reason, serial: as the columns of a file of machines.
-- serial_advisory: the node does not enter maintenance if its BMC reports another serial number.
-- ironic: the state, goal, instance and attachments of a node from Ironic.
-- manage: verify the node, and take it over if it is Ironic's.
-- dry_run: check the next writes without making them.
-
-Three members change a node that exists already:
-
-- mark: record it as in use if "node" says so, even if the rest of the request is refused.
-- add_bmc: copy the driver_info of "node" to it, unless it is verified.
-- login: set these members of its driver_info, such as a corrected password, if its verification has failed.
-
 If the answer has "awaits", wait until the node is in that state, and send the same request again. A refusal is in "error" and "status",
 and so is a serial number that is not the BMC's. A node that is about to be verified, or has failed that, also gets the other keys of its driver.`
 
