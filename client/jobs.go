@@ -57,6 +57,8 @@ type Job struct {
 	Wave     int       `json:"wave"`
 	Waves    int       `json:"waves"`
 
+	NextWaveAt time.Time `json:"next_wave_at,omitzero"` // when the pause between two waves ends; zero = the job does not pause
+
 	User       string    `json:"user,omitempty"`
 	Project    string    `json:"project,omitempty"`
 	RequestID  string    `json:"request_id"`
@@ -68,7 +70,7 @@ type Job struct {
 	FinishedAt time.Time `json:"finished_at,omitzero"`
 }
 
-// Finished reports whether the job has its final results.
+// Finished reports whether the job has ended. Only the unconfirmed nodes of a canceled job may still get another result.
 func (j *Job) Finished() bool { return !j.FinishedAt.IsZero() }
 
 // JobCounts are the nodes of a job by state. They add up to Total.

@@ -47,6 +47,8 @@ type awaited struct {
 	deadline time.Time                     // zero = none
 	saw      func(*node.Node)              // gets versions from during the operation
 	ended    func(n *node.Node, done bool) // n is nil if the node was deleted; done is false if the job stopped waiting
+
+	outlastsJob bool // a cancellation does not end the wait
 }
 
 func newObserver(store persistence.Store, job *inventory.Job) *observer {
@@ -178,7 +180,7 @@ func (o *observer) read(w *waiter) {
 	n, _ := o.store.Node(w.node)
 	done := n == nil || !inProgress(o.job, n)
 	followed := n == nil || uint64(n.Rev) <= o.seen.Load()
-	stopsWaiting := w.isOverdue() || o.job.State == inventory.JobCanceling
+	stopsWaiting := w.isOverdue() || o.job.State == inventory.JobCanceling && !w.outlastsJob
 	switch {
 	case done && followed, stopsWaiting:
 		o.finish(w, n, done)

@@ -96,7 +96,10 @@ func (r *Runner) resume(ctx context.Context, id string) error {
 			return err
 		}
 	}
-	return x.loop(ctx)
+	if err := x.loop(ctx); err != nil || x.job.State != inventory.JobCanceled {
+		return err
+	}
+	return x.settle(ctx)
 }
 
 // paceOf says when the nodes of a job give up their places, and whether their subnets take turns. The job itself has the window.
@@ -141,7 +144,7 @@ func (x *run) loop(ctx context.Context) error {
 			}
 		}
 		var err error
-		if batch, err = x.collect(ctx); err != nil {
+		if batch, err = collect(ctx, x.results, cmp.Or(len(j.Running), j.UnderWay(), 1)); err != nil {
 			return err
 		}
 		if now, _ := x.Jobs.store.Get(jobKey(j.UUID)); now.Rev != x.job.rev { // canceled or adopted
@@ -288,14 +291,13 @@ func (x *run) tell(ctx context.Context, r result) {
 	}
 }
 
-// collect waits briefly for the next results. It may return none.
-func (x *run) collect(ctx context.Context) (batch []result, err error) {
+// collect waits briefly for some of the expected results. It may return none.
+func collect(ctx context.Context, results <-chan result, expected int) (batch []result, err error) {
 	timer := time.NewTimer(checkInterval)
 	defer timer.Stop()
-	expected := cmp.Or(len(x.job.Running), x.job.UnderWay(), 1)
 	for text := 0; len(batch) < min(maxBatch, expected) && text < maxBatchText; {
 		select {
-		case r := <-x.results:
+		case r := <-results:
 			if r.err != nil {
 				return nil, r.err
 			}

@@ -26,7 +26,7 @@ const (
 	JobDeleting  JobState = "deleting"  // it has expired
 )
 
-// Finished reports whether a job in this state has its final results.
+// Finished reports whether a job in this state has ended.
 func (s JobState) Finished() bool { return s == JobSucceeded || s == JobFailed || s == JobCanceled }
 
 // Active reports whether a job in this state still needs a conductor to work on its nodes.

@@ -73,11 +73,11 @@ func Explain(p Protection, visible bool) Obstacle {
 		o.Ends, o.Command = "Adopt the node if its machine is in use. Otherwise free it.", "ferrite node free "+cmp.Or(of.Name, of.UUID)
 	case p.Kind == gate.SharedWithNode && of.Shared != "": // that note names the other node
 		o.Reason = of.Shared
+	case p.Kind == gate.Maintenance && of.HeldOnlyBy(node.HoldPower): // its reason is Ironic's long account of that
+		o.Reason = "The node is in maintenance, because its power could not be read or restored."
+		o.Ends = "It ends by itself when the BMC answers again, unless power_failure_recovery_interval is 0. You can also unset it."
 	case detail != "":
 		o.Reason += " " + detail
-	}
-	if p.Kind == gate.Maintenance && of.HeldOnlyBy(node.HoldPower) {
-		o.Ends = "It ends by itself when the BMC answers again, unless power_failure_recovery_interval is 0. You can also unset it."
 	}
 	if p.Via != gate.Own {
 		o.Node, o.Reason = of.UUID, fmt.Sprintf("Node %s %s. %s", labelOf(of), relations[p.Via], o.Reason)

@@ -13,6 +13,7 @@ import (
 	"ferrite/httpapi/internal/obstacle"
 	"ferrite/httpapi/internal/ops"
 	"ferrite/httpapi/internal/ops/baselinejob"
+	"ferrite/internal/text/prose"
 	"ferrite/node"
 	"ferrite/node/gate"
 	"ferrite/node/inventory"
@@ -85,7 +86,12 @@ func (s *Service) PlanOf(c ops.Caller, job *inventory.Job, states []inventory.It
 		targets[i] = x.JobTarget
 	}
 	w.batch = isBatch(job.Spec, job.Total, job.RetryOf != "" || len(states) > 0)
-	return w.plan(targets)
+	plan, err := w.plan(targets)
+	isOfRetry := slices.Contains(states, inventory.ItemSkipped) && !slices.Contains(states, inventory.ItemUnconfirmed)
+	if err == nil && isOfRetry && job.Unconfirmed > 0 {
+		plan.Warnings = append(plan.Warnings, "A retry leaves out "+prose.Count(job.Unconfirmed, "unconfirmed node")+", whose operation may have run.")
+	}
+	return plan, err
 }
 
 // plan works out from the local replica what the request would cost each node.
@@ -133,6 +139,9 @@ func (w work) plan(targets []inventory.JobTarget) (*loss.Plan, error) {
 	plan := all.Plan()
 	plan.AsOf = asOf.UTC().Format(time.RFC3339Nano)
 	plan.Word(w.spec.Target, w.spec.DryRun)
+	if w.spec.Verb == inventory.JobDelete { // each node loses its record
+		plan.Text.Spared = nil
+	}
 	plan.Warnings = append(plan.Warnings, w.s.TeardownWarnings(lost, erased, w.c.Who)...)
 	if err := w.checkReason(targets); err != nil {
 		_, plan.Refusal = w.c.StatusOf(err, 0)

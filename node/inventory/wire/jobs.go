@@ -18,6 +18,8 @@ type Job struct {
 	Wave   int                `json:"wave"` // the newest wave that has started, from 1
 	Waves  int                `json:"waves"`
 
+	NextWaveAt time.Time `json:"next_wave_at,omitzero"` // when the pause ends; zero = the job does not pause
+
 	Selector    string  `json:"selector"`
 	Verb        string  `json:"verb"`
 	Target      string  `json:"target,omitempty"`
@@ -80,6 +82,9 @@ func ShowJob(j *inventory.Job) Job {
 		out.Wave, _, _ = j.WaveOf(j.Started - 1)
 	}
 	out.Waves, _, _ = j.WaveOf(max(j.Total-1, 0))
+	if j.BetweenWaves() && j.Startable() > 0 && !s.DryRun { // its last change was the end of a wave, or a takeover
+		out.NextWaveAt = j.UpdatedAt.Add(s.Interval)
+	}
 	return out
 }
 

@@ -99,6 +99,9 @@ func jobPace(j *client.Job) string {
 	if j.WaveSize > 0 {
 		pace = fmt.Sprintf("wave %d of %d, %s each, %gs apart", j.Wave, j.Waves, prose.Count(j.WaveSize, "node"), j.Interval)
 	}
+	if !j.NextWaveAt.IsZero() {
+		pace += ", the next at " + j.NextWaveAt.Format(time.RFC3339)
+	}
 	if j.MaxFailures != nil {
 		pace += fmt.Sprintf(", max failures %d", *j.MaxFailures)
 	}
