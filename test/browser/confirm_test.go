@@ -133,7 +133,7 @@ func TestADialogsRepeatGetsTheFirstOutcome(t *testing.T) {
 	_, err := s.api.WaitPower(t.Context(), "r1n1", node.PowerOn)
 	require.NoError(t, err)
 	p.click("Reboot")
-	p.sees(".notice", "accepted")
+	p.sees(".notice", "^Reboot of r1n1 is done")
 	requests := 0
 	for _, event := range s.call("GET", "x/nodes/r1n1/timeline?kind=request", nil)["events"].([]any) {
 		requests += strings.Count(node.Text(event.(object)["text"]), "rebooting")

@@ -42,7 +42,7 @@ func TestConsoleSurvivesItsConductor(t *testing.T) {
 	p.audit("takeover")
 
 	p.click("Cluster")
-	p.sees("main", "No conductor may be lost")
+	p.sees("main", "Lost "+owner.name+", and cannot survive another loss")
 	p.sees("[aria-label='Conductor "+owner.name+"']", "gone")
 	p.click("Drain")
 	p.sees("dialog", "Drain c")

@@ -3,6 +3,7 @@
 
 import type { MaintenanceCause, NodeObstacles, Obstacle } from "../api/types";
 import { dateTime } from "../model/format";
+import { firstLine } from "../model/message";
 import { nodeHref } from "../model/route";
 import type { Row } from "../model/row";
 import { holds } from "../state/holds";
@@ -17,8 +18,9 @@ export function useObstacles(row?: Row): Obstacle[] {
   return data && data.node_uuid === row?.uuid ? data.obstacles.filter(({ kind }) => kind !== "operation") : [];
 }
 
-/** Says who or what keeps a node in maintenance, and why. */
-export const causeText = ({ title, author, reason }: MaintenanceCause) => (author ? `set by ${author}` : title) + (reason && `: ${reason}`);
+/** Says who or what keeps a node in maintenance, and why. The reason of a power failure is a long account. */
+export const causeText = ({ kind, title, author, reason }: MaintenanceCause) =>
+  (author ? `set by ${author}` : title) + (reason && `: ${kind === "power_failure" ? firstLine(reason) : reason}`);
 
 /** Lists obstacles with their reasons, and how each ends. */
 export function Obstacles({ obstacles }: { obstacles: Obstacle[] }) {

@@ -5,7 +5,8 @@ import { type Args, sendAction, startJob } from "../api/actions";
 import type { Action } from "../model/actions";
 import { href } from "../model/route";
 import type { Row } from "../model/row";
-import { announce } from "../state/notice";
+import { announce, report } from "../state/notice";
+import { followPower } from "./followPower";
 
 /** The fields of a form that are not empty. */
 export type Values = Record<string, string>;
@@ -24,6 +25,7 @@ export const jobOptions = (values: Values) =>
 export async function perform(action: Action, rows: Row[], args: Args = {}, values: Values = {}) {
   if (rows.length === 1) {
     await sendAction(action, rows[0], args);
+    if (action.verb === "power") return void report(followPower(action.label, rows[0]));
     return announce(`${action.label}: accepted for ${rows[0].name}.`);
   }
   const job = await startJob(action, rows, args, jobOptions(values));

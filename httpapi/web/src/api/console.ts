@@ -30,6 +30,8 @@ export class ConsoleSocket {
   private readOnly = false;
   private failures = 0;
   private timer = 0;
+  /** Why the conductor has ended the socket. It outlasts the next attempts, whose refusals a browser hides. */
+  private reason?: string;
 
   constructor(
     private uuid: string,
@@ -61,7 +63,6 @@ export class ConsoleSocket {
     const query = new URLSearchParams();
     if (this.epoch) query.set("from", `${this.epoch}:${this.offset}`);
     if (this.readOnly) query.set("mode", "read");
-    let reason: string | undefined;
     this.socket = openSocket(`x/nodes/${this.uuid}/console?${query}`);
     this.socket.binaryType = "arraybuffer";
     this.socket.onmessage = ({ data }) => {
@@ -76,15 +77,16 @@ export class ConsoleSocket {
         this.offset = Number(offset);
       }
       if (event.type === "marker") this.listener.marker(event.time, event.text);
-      if (event.type === "error") reason = event.error.message;
+      if (event.type === "error") this.reason = event.error.message;
       if (event.type === "status") {
         this.failures = 0;
+        this.reason = undefined;
         this.readOnly = event.mode === "read";
         this.listener.status(event);
       }
     };
     this.socket.onclose = () => {
-      this.listener.status({ state: "reconnecting", reason });
+      this.listener.status({ state: "reconnecting", reason: this.reason });
       this.timer = setTimeout(() => this.connect(), backoff(this.failures++));
     };
   }

@@ -170,6 +170,10 @@ export interface Job {
   user?: string;
   wave: number;
   waves: number;
+  wave_size: number;
+  /** The pause between waves, in seconds. */
+  interval: number;
+  next_wave_at?: string;
   wait: boolean;
   dry_run: boolean;
   created_at: string;
@@ -256,6 +260,7 @@ export interface ConsoleSummary {
   state: string;
   lines: string[] | null;
   matches?: { text: string }[] | null;
+  match_count: number;
 }
 
 export interface ConsoleList {

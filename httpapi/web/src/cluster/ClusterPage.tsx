@@ -4,7 +4,7 @@
 import type { Cluster } from "../api/types";
 import { seriesToken } from "../model/colouring";
 import { count } from "../model/format";
-import { cluster } from "../state/polled";
+import { cluster, isLost } from "../state/polled";
 import { may } from "../state/session";
 import { Mark } from "../ui/Mark";
 import { MemberCard } from "./MemberCard";
@@ -24,10 +24,11 @@ function Verdict({ of: { quorum, survives, members } }: { of: Cluster }) {
         Survives the loss of {count(survives, "conductor")}
       </>
     );
+  const lost = members.filter(isLost).map(({ name }) => name);
   return (
     <>
       <Mark status={members.length > 1 ? "fault" : "unknown"} />
-      No conductor may be lost
+      {lost.length ? `Lost ${lost.join(", ")}, and cannot survive another loss` : "Cannot survive the loss of a conductor"}
     </>
   );
 }

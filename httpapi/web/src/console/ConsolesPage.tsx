@@ -8,11 +8,13 @@ import { count, number } from "../model/format";
 import { nodeHref } from "../model/route";
 import { subset } from "../state/derived";
 import { findRow } from "../state/fleet";
+import { report } from "../state/notice";
 import { route, setParams } from "../state/route";
 import { may } from "../state/session";
 import { useAPI } from "../ui/hooks";
 import { Mark } from "../ui/Mark";
 import { broadcast } from "./broadcast";
+import { enableConsoles } from "./enable";
 
 const TYPING_PAUSE_MS = 250;
 
@@ -101,11 +103,12 @@ export function ConsolesPage() {
           <option value="24h">last 24 hours</option>
         </select>
         <input type="search" aria-label="Nodes" placeholder="Nodes: r07*" value={selector} onInput={set("selector")} />
+        {may("node:set_console_state") && <button onClick={() => report(enableConsoles(selector || "*"))}>Enable consoles</button>}
         <span class="muted" role="status">
           {grep && data && !error && `${number(data.matched)} matching`}
         </span>
         {may("node:console:write") && (
-          <button class="push" disabled={!targets.length || !!error} onClick={() => broadcast(targets)}>
+          <button class="push" disabled={!targets.length || !!error} onClick={() => broadcast(targets, search)}>
             Broadcast
           </button>
         )}
@@ -116,9 +119,7 @@ export function ConsolesPage() {
         </p>
       )}
       {!!data?.missing?.length && <p class="error">No answer from {data.missing.join(", ")}: some consoles are missing.</p>}
-      {data?.total === 0 && (
-        <p class="note">No console is enabled{selector && " on these nodes"}. Enable one in the Console tab of its node.</p>
-      )}
+      {data?.total === 0 && <p class="note">No console is enabled{selector && " on these nodes"}.</p>}
       <div class="wall scroll">
         {consoles.map((summary) => (
           <Tile key={summary.uuid} summary={summary} faded={!!grep && !matches(summary)} />

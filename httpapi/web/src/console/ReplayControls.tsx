@@ -4,6 +4,7 @@
 import { useLayoutEffect, useRef, useState } from "preact/hooks";
 import { apiURL } from "../api/http";
 import { clock } from "../model/format";
+import { findRow } from "../state/fleet";
 import { useAPI } from "../ui/hooks";
 import type { Screen } from "./screen";
 
@@ -91,7 +92,7 @@ export function ReplayControls({ uuid, screen }: { uuid: string; screen: Screen 
         ))}
       </select>
       <Recording key={path} path={path} screen={screen} />
-      <a class="button" href={apiURL(path)} download={`${uuid}.log`}>
+      <a class="button" href={apiURL(path)} download={`${findRow(uuid)?.name ?? uuid}.log`}>
         Download
       </a>
     </>

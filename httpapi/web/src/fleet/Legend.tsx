@@ -9,6 +9,7 @@ import { matching } from "../state/derived";
 import { incomparable } from "../state/fields";
 import { rows } from "../state/fleet";
 import { go, hrefWith, query } from "../state/route";
+import { selectOnly } from "../state/selection";
 import { useKeys } from "../ui/keys";
 import { Mark } from "../ui/Mark";
 
@@ -25,6 +26,11 @@ export function Legend({ colouring: { categories, counts }, children }: { colour
           {count(rows.value.length, "node")}
         </strong>
       </li>
+      {query.value && matching.value.length > 0 && (
+        <li>
+          <button onClick={() => selectOnly(matching.value)}>Select {number(matching.value.length)}</button>
+        </li>
+      )}
       {incomparable.value && (
         <li>
           <span id="incomparable" class="muted">

@@ -1,15 +1,17 @@
 // Copyright 2026 The Ferrite Authors
 // SPDX-License-Identifier: Apache-2.0
 
+import { termsOf } from "../model/filter";
 import { matching } from "../state/derived";
 import { fetchError, filter, filterWaits } from "../state/fields";
 import { rows } from "../state/fleet";
-import { hrefWith } from "../state/route";
+import { hrefWith, query } from "../state/route";
 import { may } from "../state/session";
 
 function whyNone(): string {
   if (filterWaits.value) return `Reading ${filter.value.needs.join(", ") || "the selection"} …`;
-  return filter.value.hint ?? ((filter.value.needs.length && fetchError.value) || "No node matches.");
+  const none = termsOf(query.value).length > 1 ? "No node matches all terms. For alternatives, use commas: r01,r02." : "No node matches.";
+  return filter.value.hint ?? ((filter.value.needs.length && fetchError.value) || none);
 }
 
 /** Explains an empty map or table. */

@@ -9,8 +9,8 @@ import { jobOptions, type Values } from "../actions/perform";
 import { change } from "../api/changes";
 import { get } from "../api/http";
 import type { Job, JobNode, Plan } from "../api/types";
-import { requestLabel } from "../model/actions";
 import { count, number } from "../model/format";
+import { isStopped } from "../model/obstacles";
 import { href, nodeHref } from "../model/route";
 import { isRunning, jobs } from "../state/jobs";
 import { go } from "../state/route";
@@ -21,7 +21,7 @@ import { CountCheck, Field, Form } from "../ui/Form";
 import { useAPI, useShown } from "../ui/hooks";
 import { Mark } from "../ui/Mark";
 import { Message } from "../ui/Message";
-import { JobProgress, jobStatus, shownState } from "./JobProgress";
+import { JobProgress, jobStatus, jobTitle, paceOf, shownState } from "./JobProgress";
 
 const STATES = ["all", "failed", "unconfirmed", "skipped", "running", "pending", "succeeded"];
 const LIMIT = 500;
@@ -40,8 +40,8 @@ function RetryForm({ job, nodes }: { job: Job; nodes: number }) {
   }
 
   return (
-    <Form submit="Retry" onCancel={closeDialog} onSubmit={send}>
-      <p>A new job repeats the request for the failed and skipped nodes.</p>
+    <Form submit="Retry" disabled={isStopped(forecast.plan)} onCancel={closeDialog} onSubmit={send}>
+      <p>A new job repeats the request for the failed and skipped nodes{paceOf(job) && `, in ${paceOf(job)}`}.</p>
       {["firmware", "baseline"].includes(job.verb) && (
         <label class="inline error">
           <input type="checkbox" name="confirm_active" />
@@ -56,8 +56,7 @@ function RetryForm({ job, nodes }: { job: Job; nodes: number }) {
   );
 }
 
-const retry = (job: Job, nodes: number) =>
-  openDialog(`${requestLabel(job.verb, job.target)}: ${count(nodes, "node")}`, <RetryForm job={job} nodes={nodes} />);
+const retry = (job: Job, nodes: number) => openDialog(jobTitle(job, nodes), <RetryForm job={job} nodes={nodes} />);
 
 /** What the nodes of a dry run would lose, as they are now. */
 function DryRunLosses({ job }: { job: Job }) {

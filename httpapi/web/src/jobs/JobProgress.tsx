@@ -4,7 +4,7 @@
 import { request } from "../api/http";
 import type { Job } from "../api/types";
 import { requestLabel } from "../model/actions";
-import { count, dateTime, number } from "../model/format";
+import { clock, count, dateTime, duration, number } from "../model/format";
 import { href } from "../model/route";
 import type { Status } from "../model/status";
 import { report } from "../state/notice";
@@ -17,11 +17,20 @@ const MARKS: Record<string, Status> = { succeeded: "on", failed: "fault", runnin
 /** Returns the shape for the state of a job, or of a node in a job. */
 export const jobStatus = (state: string) => MARKS[state] ?? "off";
 
-/** Returns the word for such a state. A job that did not wait knows of no success. */
+/** Returns the word for such a state. A dry run, or a job that did not wait, knows of no success. */
 export function shownState(job: Job, state = job.state) {
-  const leavesEarly = ["power", "provision"].includes(job.verb) && !job.wait && !job.dry_run;
-  return leavesEarly && state === "succeeded" ? "accepted" : state;
+  if (state !== "succeeded") return state;
+  if (job.dry_run) return "checked";
+  return ["power", "provision"].includes(job.verb) && !job.wait ? "accepted" : state;
 }
+
+/** Names a job's request for some nodes. */
+export const jobTitle = (job: Job, nodes: number) =>
+  `${job.dry_run ? "Dry run of " : ""}${requestLabel(job.verb, job.target)}: ${count(nodes, "node")}`;
+
+/** Describes a job's waves, or returns "" if it has no size for them. */
+export const paceOf = ({ wave_size, interval }: Job) =>
+  wave_size ? `waves of ${count(wave_size, "node")}, ${duration(interval)} apart` : "";
 
 /** A job's title, progress and stop button. */
 export function JobProgress({ job }: { job: Job }) {
@@ -31,9 +40,10 @@ export function JobProgress({ job }: { job: Job }) {
     (state) => job.counts[state] && `${number(job.counts[state])} ${shownState(job, state)}`,
   );
   const details = [
-    job.dry_run && "dry run",
     isRunning(job) ? job.waves > 1 && `wave ${job.wave} of ${job.waves}` : dateTime(job.created_at),
     ...outcomes,
+    paceOf(job),
+    job.next_wave_at && `next wave at ${clock(job.next_wave_at)}`,
     job.user && `by ${job.user}`,
     job.reason,
   ];
@@ -42,9 +52,7 @@ export function JobProgress({ job }: { job: Job }) {
     <div class="entry">
       <Mark status={jobStatus(shownState(job))} />
       <a class="clip" href={href("job", {}, job.uuid)}>
-        <strong>
-          {requestLabel(job.verb, job.target)}: {count(total, "node")}
-        </strong>
+        <strong>{jobTitle(job, total)}</strong>
       </a>
       <span class="muted">{job.state === "running" ? `${Math.floor((100 * done) / total)} %` : shownState(job)}</span>
       {isRunning(job) && <progress aria-label="Progress" value={done} max={total} />}

@@ -11,6 +11,7 @@ import { subset } from "../state/derived";
 import { recent } from "../state/fleet";
 import { holds } from "../state/holds";
 import { isRunning, jobs } from "../state/jobs";
+import { onPhone } from "../state/screen";
 import { Mark } from "../ui/Mark";
 import { troubled } from "./view";
 
@@ -20,6 +21,7 @@ const provisioning = subset(() => (row) => row.phase === "moving");
 
 function Attention() {
   const all = troubles(troubled.value);
+  if (onPhone.value) all.sort((a, b) => Number(b.rows[0].status === "fault") - Number(a.rows[0].status === "fault"));
   const nodes = troubled.value.length;
   const affected = [holds.value.length > 0 && "the cluster", nodes > 0 && count(nodes, "node")].filter(Boolean).join(" and ");
   return (

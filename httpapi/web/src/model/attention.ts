@@ -68,7 +68,7 @@ function gist(row: Row, problem: string): string {
 
 const causes = new WeakMap<Row, { problem: string; cause: string }>();
 
-/** Returns a short ID that is equal for problems that differ only in node name, UUIDs and numbers. */
+/** Returns words that are equal for problems that differ only in node name, UUIDs and numbers. */
 export function causeOf(row: Row): string {
   const message = problemOf(row);
   if (!message) return "";
@@ -76,9 +76,7 @@ export function causeOf(row: Row): string {
   const problem = isSilent(row) ? "no answer" : message;
   const known = causes.get(row);
   if (known?.problem === problem) return known.cause;
-  let hash = 0;
-  for (const letter of gist(row, problem)) hash = (Math.imul(hash, 31) + letter.charCodeAt(0)) >>> 0;
-  const cause = hash.toString(36);
+  const cause = gist(row, problem).trim().toLowerCase() || "other";
   causes.set(row, { problem, cause });
   return cause;
 }

@@ -83,6 +83,8 @@ function contains(word: string): Predicate {
     has(row.machine.vendor) ||
     has(row.error) ||
     has(row.maintenanceReason) ||
+    row.causes.some(has) ||
+    row.health === word ||
     (id.length >= 8 && row.id.startsWith(id));
 }
 
@@ -103,18 +105,21 @@ const alternativesOf = (source: string) => (source.startsWith('"') ? [source] : 
 
 const valueOf = (source: string) => ({ text: unquote(source), isPattern: !source.startsWith('"') && /[*[]/.test(source) });
 
+/** Returns the keys that an item of a list or range is compared with. A pattern with "*" means the same as in a selector. */
+const keysOf = (item: string) => (item.includes("*") ? ["name"] : ["name", "rack"]);
+
 function predicate(key: string | undefined, source: string): Predicate {
   const listed = alternativesOf(source);
-  if (listed.length > 1) {
-    const tests = listed.map((item) => predicate(key ?? "name", item));
+  const { text: value, isPattern } = valueOf(source);
+  if (listed.length > 1 || (!key && isPattern)) {
+    const tests = listed.flatMap((item) => (key ? [key] : keysOf(item)).map((one) => predicate(one, item)));
     return (row) => tests.some((test) => test(row));
   }
-  const { text: value, isPattern } = valueOf(source);
-  if (!key && !isPattern) return contains(value);
+  if (!key) return contains(value);
   const pattern = isPattern && namePattern(value);
   // As in selectors, "*" finds the nodes that have a value.
   const fits = (text: string) => (pattern ? text !== "" && pattern(text) : text === value);
-  const read = KEYS.get(key ?? "name")!;
+  const read = KEYS.get(key)!;
   // The command line's selectors call the provision state "state", so both meanings work.
   if (key === "state") return (row) => fits(read(row)) || fits(row.status) || fits(row.provision);
   const fitsAny = (causes: readonly string[]) => (causes.length ? causes.some((cause) => fits(cause.toLowerCase())) : fits(""));

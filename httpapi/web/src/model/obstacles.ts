@@ -11,5 +11,5 @@ export const stopping = (action: Action, obstacles: Obstacle[]) =>
 /** Names obstacles in a few words. */
 export const titlesOf = (obstacles: Obstacle[]) => [...new Set(obstacles.map(({ title }) => title))].join(", ");
 
-/** Reports whether every node of a plan refuses the request and has an obstacle, so that no other input would help. */
-export const isStopped = (plan?: Plan) => !!plan?.groups.length && plan.groups.every((group) => group.refusal && group.obstacles);
+/** Reports whether every node of a plan refuses the request. */
+export const isStopped = (plan?: Plan) => !!plan?.groups.length && plan.groups.every((group) => group.refusal);

@@ -84,6 +84,13 @@ export function withoutRepeats(events: TimelineEvent[], shown: string): Timeline
   });
 }
 
+/** Reports whether instance_info was changed after the last deployment or rebuild, so that it may name another image than the machine runs. */
+export function changedSinceInstall(events: TimelineEvent[]): boolean {
+  const requests = events.filter(({ kind }) => kind === "request").map(({ text = "" }) => text);
+  const last = requests.filter((text) => /^provision target=(active|rebuild)|^update fields=.*instance_info/.test(text)).at(-1);
+  return !!last?.startsWith("update");
+}
+
 /** Lists the steps that the latest provisioning operation has reached, in order. */
 export function stepsReached(events: TimelineEvent[]): string[] {
   let steps: string[] = [];

@@ -7,6 +7,7 @@ import { addressesOf, networkOf } from "../model/address";
 import { size } from "../model/format";
 import { rackName } from "../model/place";
 import type { Row } from "../model/row";
+import { changedSinceInstall, type TimelineEvent } from "../model/timeline";
 import { me } from "../state/session";
 import { portsVersion } from "../state/watch";
 import { Facts } from "../ui/Facts";
@@ -22,13 +23,14 @@ const INSTALLER_STAGES: Record<string, string> = {
 };
 
 /** What the record says about the machine, its BMC and its instance. */
-export function NodeFacts({ row, node }: { row: Row; node: NodeDetail }) {
+export function NodeFacts({ row, node, events }: { row: Row; node: NodeDetail; events: TimelineEvent[] }) {
   // A project cannot watch ports.
   const ports =
     useAPI<{ ports: { address: string }[] }>(`nodes/${row.uuid}/ports`, me.value?.system ? 10_000 : 700, portsVersion.value).data?.ports ??
     [];
   const { vendor, cpus, cpu_arch, memory_mb, local_gb } = node.properties;
   const { image_name: imageName, image_source: imageSource } = node.instance_info;
+  const image = row.provision === "active" && changedSinceInstall(events) ? "Image of the next rebuild" : "Image";
   const installer = node.driver_internal_info?.installer;
   // Each driver has its own prefix for the same keys.
   const bmc = (key: string) => Object.entries(node.driver_info).find(([name]) => name.slice(name.indexOf("_") + 1) === key)?.[1];
@@ -74,7 +76,7 @@ export function NodeFacts({ row, node }: { row: Row; node: NodeDetail }) {
           ["Address", addressesOf(networkOf(node)).join("\n")],
           ["Owner", row.owner],
           ["Lessee", node.lessee],
-          [leavesDisks(row) ? "Image (not written)" : "Image", imageName || imageSource],
+          [leavesDisks(row) ? "Image (not written)" : image, imageName || imageSource],
           ["Image source", imageName ? imageSource : ""],
           ["Installer", installer && `${installer.iso ?? installer.kernel}\n${INSTALLER_STAGES[installer.stage] ?? installer.stage}`],
           ["Protected", node.protected ? ["yes", node.protected_reason].filter(Boolean).join(": ") : ""],

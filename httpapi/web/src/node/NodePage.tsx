@@ -13,7 +13,7 @@ import { duration } from "../model/format";
 import { HEALTH_SHAPES } from "../model/health";
 import type { TimelineEvent } from "../model/timeline";
 import { findRow } from "../state/fleet";
-import { go, lastOverview, setParams } from "../state/route";
+import { go, lastOverview, route, setParams } from "../state/route";
 import { may } from "../state/session";
 import { Choice, chosen } from "../ui/Choice";
 import { useAPI } from "../ui/hooks";
@@ -119,7 +119,7 @@ export function NodePage({ id }: { id: string }) {
       </div>
       <div class="node-page">
         <section class="node-facts" aria-label="Facts" tabIndex={0}>
-          {node && <NodeFacts row={row} node={node} />}
+          {node && <NodeFacts row={row} node={node} events={events} />}
         </section>
         <div class="column">
           {obstacles.length > 0 && (
@@ -139,6 +139,7 @@ export function NodePage({ id }: { id: string }) {
             now={serverNow()}
             current={{ power: row.power, provision: row.provision, takeover: events.at(-1)?.conductor ?? "" }}
           />
+          {route.value.params.tab === "console" && tab !== "console" && <p class="note">Your role may not read consoles.</p>}
           <div class="column details">
             {tab === "console" ? (
               <ConsolePanel

@@ -4,7 +4,7 @@
 import { count } from "../model/format";
 import { href } from "../model/route";
 import { report } from "../state/notice";
-import { cluster } from "../state/polled";
+import { cluster, isLost } from "../state/polled";
 import { theme } from "../state/preferences";
 import { unacknowledged } from "../state/problems";
 import { go, lastColumns, query, route } from "../state/route";
@@ -33,7 +33,7 @@ const CONNECTION_MARKS = { live: "on", connecting: "moving", offline: "fault" } 
 function Conductors() {
   const members = cluster.value?.members;
   if (!members) return null;
-  const up = members.filter(({ state }) => state !== "gone" && state !== "cut").length;
+  const up = members.filter((member) => !isLost(member)).length;
   return (
     <a href="#cluster" class={up < members.length ? "bad" : ""}>
       {up < members.length && `${up} of `}

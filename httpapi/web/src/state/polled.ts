@@ -1,11 +1,11 @@
 // Copyright 2026 The Ferrite Authors
 // SPDX-License-Identifier: Apache-2.0
 
-// What the watch does not carry: the cluster and its holds, allocations, problems, the columns that change without a commit, and those that the user has added.
+// What the watch does not carry: the role, the cluster and its holds, allocations, problems, the columns that change without a commit, and those that the user has added.
 
 import { computed, effect, signal, untracked } from "@preact/signals";
 import { challenge, get, list, serverNow } from "../api/http";
-import type { Allocation, Cluster } from "../api/types";
+import type { Allocation, Cluster, Member } from "../api/types";
 import { BMC_FIELDS, bmcOf } from "../model/bmc";
 import type { Fleet } from "../model/columns";
 import { findField } from "../model/fields";
@@ -18,11 +18,14 @@ import { readHolds } from "./holds";
 import { Poller } from "./poller";
 import { readProblems } from "./problems";
 import { query, route } from "./route";
-import { may, me } from "./session";
+import { may, me, readSession } from "./session";
 import { placement } from "./watch";
 
 /** The cluster's members and health. */
 export const cluster = signal<Cluster | undefined>(undefined);
+
+/** Reports whether the cluster has lost touch with a conductor. */
+export const isLost = ({ state }: Member) => state === "gone" || state === "cut";
 
 const onClusterPage = computed(() => route.value.page === "cluster");
 
@@ -68,6 +71,8 @@ const fieldsPoller = new Poller(readWantedFields, pause);
 
 const selectorPoller = new Poller(readSelected, () => pause() / 5);
 
+const sessionPoller = new Poller(readSession, () => 5000);
+
 const problemsPoller = new Poller(readProblems, pause);
 
 /** Keeps holds current. */
@@ -88,7 +93,16 @@ const allocationsPoller = new Poller(async () => {
 
 /** Polls from the moment the fleet is loaded until the session ends. */
 export function startPolling() {
-  const pollers = [clusterPoller, columnsPoller, fieldsPoller, selectorPoller, problemsPoller, holdsPoller, allocationsPoller];
+  const pollers = [
+    clusterPoller,
+    columnsPoller,
+    fieldsPoller,
+    selectorPoller,
+    sessionPoller,
+    problemsPoller,
+    holdsPoller,
+    allocationsPoller,
+  ];
   effect(() => {
     if (challenge.value) pollers.forEach((poller) => poller.stop());
     else if (loaded.value && placement.value) untracked(() => pollers.forEach((poller) => poller.refresh()));

@@ -2,11 +2,17 @@
 // SPDX-License-Identifier: Apache-2.0
 
 import { signal } from "@preact/signals";
-import { base64, request } from "../api/http";
+import { base64, get, request } from "../api/http";
 import type { Me } from "../api/types";
 
 /** The signed-in user. */
 export const me = signal<Me | undefined>(undefined);
+
+/** Reads the user's role and rules, which an admin can change at any time. */
+export async function readSession() {
+  const now = await get<Me>("x/me");
+  if (JSON.stringify(now) !== JSON.stringify(me.peek())) me.value = now;
+}
 
 /** Reports whether the user passes a policy rule. This only hides controls; the server enforces the rule. */
 export const may = (rule: string) => me.value?.rules.includes(rule) ?? false;

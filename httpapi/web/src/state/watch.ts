@@ -3,7 +3,7 @@
 
 import { signal } from "@preact/signals";
 import { APIError, backoff, challenge, get, messageOf, openSocket } from "../api/http";
-import type { Cluster, Me, WatchMessage } from "../api/types";
+import type { Cluster, WatchMessage } from "../api/types";
 import { BMC_FIELDS } from "../model/bmc";
 import type { Fleet } from "../model/columns";
 import { HARDWARE_FIELDS } from "../model/hardware";
@@ -11,7 +11,7 @@ import { ROW_FIELDS } from "../model/row";
 import { readFieldList } from "./fields";
 import { applyNodeChanges, replaceFleet } from "./fleet";
 import { applyJobChanges, readJobs } from "./jobs";
-import { may, me } from "./session";
+import { may, me, readSession } from "./session";
 import { throttled } from "./throttle";
 
 /** Whether the page follows the fleet. */
@@ -72,10 +72,6 @@ async function whyNoSocket(): Promise<string> {
   return cluster && !cluster.quorum
     ? "No quorum: too few conductors are reachable, so nothing can be changed."
     : "The WebSocket for live changes did not open.";
-}
-
-async function readSession() {
-  me.value = await get<Me>("x/me");
 }
 
 /** Reads the session, the fleet and the jobs, and returns the revision from which to watch. */
