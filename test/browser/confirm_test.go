@@ -125,6 +125,7 @@ func TestADialogsRepeatGetsTheFirstOutcome(t *testing.T) {
 	}
 
 	p.visit("node=r1n1")
+	p.sees("#provision", "^manageable$")
 	p.press("p")
 	p.click("Reboot")
 	p.losesAnswer("/states/power")
