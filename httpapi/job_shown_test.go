@@ -9,8 +9,10 @@ import (
 	"time"
 
 	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
 
 	"ferrite/node"
+	"ferrite/node/inventory"
 )
 
 // edit changes the record of a node behind the API's back.
@@ -54,6 +56,22 @@ func TestAConfirmationCoversOnlyTheInstancesThatItsPlanHasShown(t *testing.T) { 
 	w.want(409, "PUT", "/v1/nodes/n1/states/power", `{"target":"power off"}`, asOf)
 	w.want(202, "PUT", "/v1/nodes/n1/states/power", `{"target":"rebooting"}`) // the header of an earlier request does not linger
 	w.want(202, "PUT", "/v1/nodes/n2/states/power", `{"target":"power off"}`, asOf)
+}
+
+func TestAJobSparesTheSuccessorOfAnInstanceThatItHasCounted(t *testing.T) { // J7
+	t.Parallel()
+	spec := inventory.JobSpec{Verb: inventory.JobProvision, Target: "deleted"}
+	shown := &node.Node{UUID: "n1", ProvisionState: node.Active, ProvisionUpdatedAt: time.Unix(100, 0)}
+	targets := []inventory.JobTarget{{UUID: "n1"}}
+	require.NoError(t, spec.CountInUse(1, targets, inventory.Machines{
+		Find: func(string) *node.Node { return shown }, ChildrenInUse: func(*node.Node) []string { return nil },
+	}))
+
+	require.NoError(t, spec.CheckCounted(shown, targets[0]))
+	for _, state := range []node.State{node.WaitCallBack, node.Active} {
+		successor := &node.Node{UUID: "n1", ProvisionState: state, ProvisionUpdatedAt: time.Unix(200, 0)}
+		require.ErrorContains(t, spec.CheckCounted(successor, targets[0]), "Left out", state)
+	}
 }
 
 func TestAConfirmedRequestHoldsOnlyForTheVersionThatWasChecked(t *testing.T) { // J7

@@ -40,6 +40,11 @@ func (s *JobSpec) Loses(n *node.Node) bool {
 	return protection.HarmOf(n, s.Request(), nil) != gate.Harmless
 }
 
+// EndsDeployment reports whether a request would break off a deployment.
+func EndsDeployment(n *node.Node, m node.Msg) bool {
+	return node.FlowOfState[n.ProvisionState] == node.DeploymentFlow && node.DeclaredActs(m).Has(gate.EndsInstance)
+}
+
 // mayHarm reports whether the job's request can harm any machine in use.
 func (s *JobSpec) mayHarm() bool { return node.DeclaredActs(s.Request()).Harm() != gate.Harmless }
 
@@ -91,7 +96,8 @@ func (s *JobSpec) CountInUse(expected int, targets []JobTarget, machines Machine
 // CheckCounted refuses the job's request to a machine in use that was not counted, or that may have got another instance since.
 // The caller must commit the request on this version of the node.
 func (s *JobSpec) CheckCounted(n *node.Node, t JobTarget) error {
-	if !s.Counted() || !s.Loses(n) {
+	endsSuccessor := t.InUseSince != nil && EndsDeployment(n, s.Request()) // which is not in use yet
+	if !s.Counted() || !s.Loses(n) && !endsSuccessor {
 		return nil
 	}
 	failedTeardown := n.ProvisionState == node.ErrorState // which a retry repeats

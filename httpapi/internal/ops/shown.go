@@ -10,6 +10,7 @@ import (
 	"ferrite/internal/errcode"
 	"ferrite/node"
 	"ferrite/node/gate"
+	"ferrite/node/inventory"
 	"ferrite/node/protection"
 )
 
@@ -21,8 +22,7 @@ func (c Caller) CheckShown(n *node.Node, m node.Msg) error {
 	if c.AsOf == nil || !n.ProvisionUpdatedAt.After(*c.AsOf) {
 		return nil
 	}
-	endsDeployment := node.FlowOfState[n.ProvisionState] == node.DeploymentFlow && node.DeclaredActs(m).Has(gate.EndsInstance)
-	if !endsDeployment && protection.HarmOf(n, m, nil) == gate.Harmless {
+	if !inventory.EndsDeployment(n, m) && protection.HarmOf(n, m, nil) == gate.Harmless {
 		return nil
 	}
 	return errcode.Mark(errcode.InUseExceeded, refuse(node.Conflict, "Nothing was done: node %s has changed since the plan was shown, "+
