@@ -37,6 +37,7 @@ func (f viewpoint) facts(n *node.Node, m node.Msg) node.Facts {
 	x.DrawsDeployments = f.has(clusterversion.DeploymentURLs)
 	x.NotesCopies = f.has(clusterversion.LateCopies)
 	x.SparesUpdates = f.has(clusterversion.BrokenUpdates)
+	x.SparesRepairs = f.has(clusterversion.SparedRepairs)
 	x.TimesErrors = f.has(clusterversion.ErrorTimes)
 	x.KeepsPasswords = f.has(clusterversion.KeptPasswords)
 	x.NotesDemands = f.has(clusterversion.PasswordDemands)

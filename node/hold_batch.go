@@ -35,12 +35,18 @@ func (n *Node) RefusesEnd(m Msg) error {
 	}
 }
 
+// LeftOffText says why a reboot of several nodes has not started a machine.
+const LeftOffText = "The machine is off and in maintenance, so a reboot of several nodes leaves it alone. To start it, request a power-on."
+
+// SparesRepair reports whether the open reboot must leave its machine off if it finds it so. The record cannot tell beforehand, because
+// the power sync reads no machine in maintenance.
+func (n *Node) SparesRepair() bool { return n.Maintenance && n.Intent.LeavesOff }
+
 func (n *Node) refusesReboot(m SetPower) error {
 	if !n.Maintenance || n.PowerState != PowerOff {
 		return nil
 	}
-	return Refuse(m.MsgName(), n, Conflict, "The machine is off and in maintenance, so a reboot of several nodes leaves it alone. "+
-		"To start it, request a power-on.").WithCode(errcode.Maintenance)
+	return Refuse(m.MsgName(), n, Conflict, LeftOffText).WithCode(errcode.Maintenance)
 }
 
 func (n *Node) refusesReason(m SetMaintenance) error {

@@ -98,6 +98,7 @@ type Facts struct {
 	KeepsPasswords    bool            // the cluster's version allows KeptPasswordKey
 	NotesDemands      bool            // the cluster's version allows PasswordDemandKey
 	SparesUpdates     bool            // the cluster's version allows Intent.SparesUpdate
+	SparesRepairs     bool            // the cluster's version allows Intent.LeavesOff
 	TimesErrors       bool            // the cluster's version allows ErrorSince
 	ChangesPasswords  bool            // SetBMCPassword: the driver can
 	AtSameHost        *Node           // SetBMCPassword: another node whose BMC is at the same host; nil = there is none

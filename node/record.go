@@ -228,6 +228,7 @@ type Intent struct {
 	Requester Requester `json:",omitzero"` // of Request
 
 	SparesUpdate bool `json:",omitzero"` // a requested power action: it cuts no machine that shows an update (P12); from cluster version 8 on
+	LeavesOff    bool `json:",omitzero"` // a reboot that is one of many: it starts no machine that it finds off in maintenance; from cluster version 8 on
 	BreaksUpdate bool `json:",omitzero"` // its request has accepted a broken update; likewise
 
 	CleaningFailure string `json:",omitzero"` // tear down: why the cleaning that follows must fail; see SetProvision

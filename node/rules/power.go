@@ -66,6 +66,7 @@ func (s *step) onSetPower(m node.SetPower) (node.Decision, error) {
 	s.openPower(m.Target, m.Timeout, false)
 	n.Intent.SparesUpdate = s.env.Facts.SparesUpdates && !m.BreaksUpdate && m.For == "" // a parent's request has answered for its children
 	n.Intent.BreaksUpdate = s.env.Facts.SparesUpdates && m.BreaksUpdate
+	n.Intent.LeavesOff = s.env.Facts.SparesRepairs && s.env.Meta.Batch && m.Target.IsReboot()
 	return s.commit()
 }
 
@@ -187,6 +188,9 @@ func (s *step) powerDone(m node.Done) (node.Decision, error) {
 		s.unsettled(m)
 		s.powerFailed(target, fmt.Sprintf("Failed to change power state to '%s' by '%s': %s", target.Final(), target, failureText(i, m)))
 		s.noteMissedStart(i, m)
+	case off && m.Already && n.SparesRepair():
+		n.PowerState = node.PowerOff
+		s.powerFailed(target, node.LeftOffText)
 	case target.IsReboot() && off:
 		s.next(powerEffect(target, phaseOn, i.Timeout))
 	case i.Phase == phaseReset:

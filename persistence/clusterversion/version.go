@@ -58,6 +58,9 @@ var UnstatedCount = Feature{Name: "counting unconfirmed rebuild jobs against the
 // of such a job. A restore ends both.
 var BrokenUpdates = Feature{Name: "storing whether a power cut may break an update", Needs: V8}
 
+// SparedRepairs stores that a reboot is one of many. A member of 0.9.0 would start a machine under repair after a takeover.
+var SparedRepairs = Feature{Name: "sparing a machine that was switched off by hand in maintenance", Needs: V8}
+
 // ErrorTimes stores since when a node has its last error. A member of 0.9.0 would drop that at its next commit.
 var ErrorTimes = Feature{Name: "clearing the old error of a node that keeps changing", Needs: V8}
 
@@ -73,7 +76,7 @@ var DeploymentURLs = Feature{Name: "ending the URL of a CD with its deployment",
 var LateCopies = Feature{Name: "waiting for a power command that may still land", Needs: V8}
 
 // features are those that need more than the Floor.
-var features = []Feature{BMCMACs, SignOuts, UnstatedCount, BrokenUpdates, ErrorTimes, KeyedRefusals, DeploymentURLs, LateCopies, KeptPasswords, PasswordDemands}
+var features = []Feature{BMCMACs, SignOuts, UnstatedCount, BrokenUpdates, ErrorTimes, KeyedRefusals, DeploymentURLs, LateCopies, KeptPasswords, PasswordDemands, SparedRepairs}
 
 // Has reports whether a cluster of this version may use a feature.
 func (v Version) Has(f Feature) bool { return v >= f.Needs }

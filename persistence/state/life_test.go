@@ -171,7 +171,7 @@ func contentOf(t *testing.T, value any) (content any) {
 }
 
 // newestFields are those that no conductor stores below the newest cluster version (L1).
-var newestFields = []string{"Node.ErrorSince", "Node.Copies", "Intent.SparesUpdate", "Intent.BreaksUpdate", "Identity.MAC", "JobSpec.OnlySeen"}
+var newestFields = []string{"Node.ErrorSince", "Node.Copies", "Intent.SparesUpdate", "Intent.BreaksUpdate", "Intent.LeavesOff", "Identity.MAC", "JobSpec.OnlySeen"}
 
 // samplesAt returns the samples as a cluster of a version can have them.
 func samplesAt(version clusterversion.Version) []persistence.Put {
