@@ -18,13 +18,14 @@ import (
 
 // oneSided has the members that only the client or only the document may have, with the reasons.
 var oneSided = map[string]string{
-	"Allocation.selector":       "only requests have it",
-	"Job.allow_mixed_models":    "only requests have it",
-	"Job.confirm_active":        "only requests have it",
-	"FirmwareVersion.refusals":  "with a slice, the released type would no longer be comparable",
-	"Deployed.image":            "the command plans its waves with it",
-	"Deployment.assume_drive":   "the command plans its waves with it",
-	"Deployment.skip_installed": "for jobs, whose arguments are a map",
+	"Cluster.formats.held_up_by": "the name is promised, but no conductor fills it",
+	"Allocation.selector":        "only requests have it",
+	"Job.allow_mixed_models":     "only requests have it",
+	"Job.confirm_active":         "only requests have it",
+	"FirmwareVersion.refusals":   "with a slice, the released type would no longer be comparable",
+	"Deployed.image":             "the command plans its waves with it",
+	"Deployment.assume_drive":    "the command plans its waves with it",
+	"Deployment.skip_installed":  "for jobs, whose arguments are a map",
 }
 
 func TestTheClientsTypesMatchOpenAPI(t *testing.T) {
