@@ -44,7 +44,7 @@ func TestUpgradeEndsTheHungRotationOfALoneConductor(t *testing.T) { // L3
 	key := filepath.Join(s.dir, "cluster.key")
 	oldKey := fmt.Sprint(key, ".old-", s.awaitKeys("rotating", true)["rotating"])
 	meanwhile := filepath.Join(t.TempDir(), "backup")
-	must(t, "may be only in the data folder", "backup", meanwhile, "--api", s.api)
+	must(t, "keep your own copy", "backup", meanwhile, "--api", s.api)
 	refused(t, "the cluster key does not fit", "verify", meanwhile, "--cluster-key-file", key)
 
 	s.ends()
