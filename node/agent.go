@@ -31,8 +31,14 @@ func (Lookup) MsgName() string    { return "Lookup" }
 func (Heartbeat) MsgName() string { return "Heartbeat" }
 
 // Handling marks the request as lock-free: agents never wait for the node lock.
-func (Lookup) Handling() Handling    { return Handling{Free: true, Told: []any{"action", "lookup"}} }
-func (Heartbeat) Handling() Handling { return Handling{Free: true, Told: []any{"action", "heartbeat"}} }
+func (Lookup) Handling() Handling {
+	return Handling{Free: true, Told: []any{"action", "lookup"}}
+}
+
+// Handling is that of Lookup.
+func (Heartbeat) Handling() Handling {
+	return Handling{Free: true, Told: []any{"action", "heartbeat"}}
+}
 
 // Keys of driver_internal_info about the agent, as in Ironic.
 const (
