@@ -75,7 +75,7 @@ func opensWholeAndRises(t *testing.T, release string) {
 	s.expect(http.StatusAccepted, "PUT", "/v1/nodes/guarded/maintenance", map[string]any{"reason": "a write"}) // it gets the typed form
 	restore("typed")
 	guarded := typedNodesIn(t, filepath.Join(backups, "typed.backup"), key)["guarded"]
-	assert.NotEmpty(t, guarded.Guarded(), "S17: a backup keeps the guard where 0.4.0 finds it")
+	assert.NotEmpty(t, guarded.Guarded(), "S17: a backup keeps the guard")
 	s.ends()
 	must(t, "is in order", "verify", folder)
 	assert.Empty(t, storedThings(t).lacks(storedIn(t, folder)), unlisted)

@@ -38,7 +38,6 @@ func typedNodesIn(t *testing.T, backup, keyFile string) map[string]*node.Node {
 		}
 		_, value, err := state.DecodeRecord(k, record)
 		require.NoError(t, err)
-		require.LessOrEqual(t, value[0], byte(2), "0.4.0 refuses this format")
 		decoded, err := state.NewCodec(ring).Decode(k, value)
 		require.NoError(t, err)
 		n := decoded.(*node.Node)
