@@ -75,3 +75,16 @@ func TestAPowerOffDuringACleaningNamesAbort(t *testing.T) {
 	}
 	assert.Contains(t, transcript("node power on n1"), "still at work")
 }
+
+func TestAnAnswerDoesNotCoverADeletionThatWouldHaveBeenRefused(t *testing.T) { // J7
+	slow.Costly(t)
+	conductorWithNodes(t, 1)
+	provisionAll(t, "n1", "manage", "provide", "deploy")
+
+	s := typeCommand(t, "node delete n1")
+	s.question()
+	require.Regexp(t, "^0\n", transcript("node maintenance on n1"))
+	assert.Regexp(t, `(?s)more would be lost.*n1 is in use`, s.press("y\n").question())
+	s.press("n\n").end(1)
+	assert.Contains(t, activeNodes(), "n1")
+}

@@ -23,6 +23,9 @@ import (
 func (m *Runner) confirm(c *cobra.Command, what string, names []string) error {
 	j := &m.job
 	order := consent.Order{What: what, Verb: j.request.Verb, Target: j.request.Target, Names: names, Selected: Selects(c)}
+	if order.Verb == "delete" { // a node that refuses now may accept by the time of the answer
+		order.Question = m.Question
+	}
 	order.Plan = func(ctx context.Context) (*client.Plan, error) {
 		if m.Notices && len(names) == 1 { // a silent conductor must not hold up one node for longer than its user allows
 			var cancel context.CancelFunc

@@ -39,6 +39,7 @@ type Order struct {
 	Verb, Target string   // as in a job
 	Names        []string // of the nodes
 	Selected     bool     // a selector has found them, so the user may not know which they are
+	Question     string   // for a person, even if the plan needs no consent; "" = none
 	Plan         func(context.Context) (*client.Plan, error)
 }
 
@@ -92,6 +93,13 @@ func (o Order) ask(c *cobra.Command) (Given, error) {
 			continue
 		case plan.Refusal != "": // if the cause ended before the request, the job would start without a question
 			return Given{}, errors.New(ui.Plain(plan.Refusal))
+		case agreed == nil && !o.needsConsent(plan) && o.Question != "":
+			o.warn(c, plan)
+			if err := cmdutil.Prompt(c, o.Question); err != nil {
+				return Given{}, err
+			}
+			agreed = plan
+			continue
 		case agreed == nil && !o.needsConsent(plan):
 			o.warn(c, plan)
 			return Given{Typed: true, InUse: &plan.InUse, asOf: plan.AsOf}, nil
