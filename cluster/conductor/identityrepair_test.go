@@ -213,3 +213,15 @@ func TestASlowFRUDoesNotMakeAMachineLookLikeItsNeighbour(t *testing.T) { // I6
 		assert.NotEmpty(r.t, r.record("new").Machine.Serial)
 	})
 }
+
+func TestASlowFRUDoesNotLetAWrongSerialNumberPass(t *testing.T) { // F6
+	onIdentityRig(t, 1, "ipmi", func(r identityRig) {
+		r.bmcs.BMC(0).SetLatency(600 * time.Millisecond)
+		addr := r.bmcs.Addr(0)
+		r.want(201, "POST", "nodes", fmt.Sprintf(`{"name":"m","driver":"ipmi","deploy_interface":"fake","driver_info":{"ipmi_address":%q,
+			"ipmi_port":%d,"ipmi_username":"admin","ipmi_password":"password","expected_serial":"WRONG"}}`, addr.Addr(), addr.Port()))
+		r.move("m", "manage", "", "manageable")
+
+		assert.Contains(r.t, r.record("m").MaintenanceReason, "WRONG")
+	})
+}

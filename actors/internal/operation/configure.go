@@ -142,13 +142,13 @@ func (o *Op) verify() (node.Done, bool) {
 	return done, true
 }
 
-// readNameplate asks again, with more time, if only the serial number can tell the machine from another node's (I6).
-// seen and the result may be nil.
+// readNameplate asks again, with more time, if only the serial number can tell the machine from another node's (I6),
+// or if the node expects a certain one (F6). seen and the result may be nil.
 func (o *Op) readNameplate(ctx context.Context, d *bmc.Driver, seen *node.Identity) *node.Nameplate {
 	const what = "model and serial number"
 	plate := readOptional(ctx, o, what, d.Nameplate.Nameplate)
 	lacksSerial := d.Caps.SerialOnPlate && (plate == nil || plate.Missing != "")
-	if !lacksSerial || seen == nil || len(o.r.Holders(o.n, *seen)) == 0 {
+	if !lacksSerial || !o.needsSerial(seen) {
 		return plate
 	}
 
@@ -158,4 +158,9 @@ func (o *Op) readNameplate(ctx context.Context, d *bmc.Driver, seen *node.Identi
 		return d.Nameplate.Nameplate(ctx, idle)
 	}
 	return cmp.Or(readOptional(ctx, o, what, patiently), plate)
+}
+
+func (o *Op) needsSerial(seen *node.Identity) bool {
+	isExpected := node.Text(o.n.DriverInfo[node.ExpectedSerialKey]) != ""
+	return isExpected || seen != nil && len(o.r.Holders(o.n, *seen)) > 0
 }
