@@ -62,14 +62,14 @@ func isBatch(spec inventory.JobSpec, nodes int, retries bool) bool {
 
 func (w work) ofPower(n *node.Node) (loss.Loss, error) {
 	target := w.power.Target
-	if n.StateRefusesPower() {
+	l := w.ofCommand(n, w.power)
+	if l.Refusal == "" && n.StateRefusesPower() { // the gate answers first
 		return loss.Refused(n, fmt.Sprintf("The action %q cannot be performed in state %q.", target, n.ProvisionState)+n.WayToPower(target)), nil
 	}
 	if err := n.RefusesInBatch(w.power); err != nil && w.batch {
 		return loss.Loss{}, err
 	}
 
-	l := w.ofCommand(n, w.power)
 	runs := l.StopsSystem || n.PowerState == node.PowerOn
 	l.Starts = l.Refusal == "" && target.Final() == node.PowerOn && !runs
 	return l, nil
