@@ -29,15 +29,14 @@ var causeTitles = map[node.HoldKind]string{
 	node.HoldSuspect:  "may be in use",
 }
 
-// causes returns the holds of a node, as far as the caller may know them (A2). Those of a conductor may quote last_error.
+// causes returns the holds of a node, as far as the caller may know them (A2). Only a reason that was added cannot quote last_error.
 func (v *Viewer) causes(n *node.Node) (all []Cause) {
 	for _, h := range n.Holds() {
 		c := Cause{Kind: h.Kind, Title: causeTitles[h.Kind]}
 		if h.Kind == node.HoldBatch && v.May(getHistory, n) {
 			c.Author = h.Author
 		}
-		inMaintenanceReason := len(n.ReasonNamed(h.Reason).Texts) > 0
-		if inMaintenanceReason || v.May(getLastError, n) {
+		if h.Kind == node.HoldBatch || v.May(getLastError, n) {
 			c.Reason = redact.URLSecrets(h.Reason)
 		}
 		all = append(all, c)
