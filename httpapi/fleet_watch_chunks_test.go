@@ -87,7 +87,7 @@ func TestAWatchHasChunksOnlyForHTTP11(t *testing.T) {
 		require.NoError(t, err)
 		answer, err := http.ReadResponse(bufio.NewReader(conn), nil) //nolint:bodyclose // it ends with the connection
 		require.NoError(t, err)
-		answers = append(answers, answer)
+		answers = append(answers, answer) //nolint:bodyclose // likewise
 	}
 	assert.Equal(t, []string{"chunked"}, answers[0].TransferEncoding)
 	assert.Empty(t, answers[1].TransferEncoding)

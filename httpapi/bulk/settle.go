@@ -35,7 +35,7 @@ func (x *run) settle(ctx context.Context) error {
 	for left := len(open); left > 0; {
 		batch, err := collect(ctx, ends, left)
 		if err != nil {
-			return nil //nolint:nilerr // the conductor stops, or the job expires
+			return nil // the conductor stops, or the job expires
 		}
 		if err := x.correct(ctx, batch); err != nil {
 			return err

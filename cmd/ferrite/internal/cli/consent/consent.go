@@ -61,7 +61,7 @@ func (o Order) Obtain(c *cobra.Command, yes bool) (given Given, _ error) {
 	if !asks {
 		plan, err := o.plan(c.Context())
 		if err != nil {
-			return Given{}, nil //nolint:nilerr // the request itself reports what is wrong
+			return Given{}, nil // the request itself reports what is wrong
 		}
 		o.warn(c, plan)
 		return Given{InUse: &plan.InUse}, nil
