@@ -20,6 +20,9 @@ type Plan struct {
 	// AsOf is the last provision_updated_at among the nodes, for the function AsOf. A conductor of 0.9.0 leaves it empty.
 	AsOf string `json:"as_of"`
 
+	// Selection is a digest of the nodes' UUIDs. It changes if a name has come to mean another node.
+	Selection string `json:"selection"`
+
 	// DestroysData says that an instance ends, or that a disk of any machine is or may be erased or written.
 	DestroysData bool `json:"destroys_data"`
 

@@ -88,3 +88,17 @@ func TestAnAnswerDoesNotCoverADeletionThatWouldHaveBeenRefused(t *testing.T) { /
 	s.press("n\n").end(1)
 	assert.Contains(t, activeNodes(), "n1")
 }
+
+func TestAnAnswerDoesNotCoverANodeThatHasTakenTheName(t *testing.T) { // J7
+	slow.Costly(t)
+	conductorWithNodes(t, 2)
+	provisionAll(t, "n1", "manage", "provide", "deploy")
+	provisionAll(t, "n2", "manage", "provide", "deploy")
+
+	s := typeCommand(t, "node undeploy n2")
+	s.question()
+	succeeds(t, "node set n2 name=n3")
+	succeeds(t, "node set n1 name=n2")
+	assert.Contains(t, s.press("y\nn\n").end(1), "A name now means another node")
+	assert.Contains(t, activeNodes(), "n[2-3]")
+}

@@ -6,6 +6,8 @@ package jobs
 import (
 	"cmp"
 	"context"
+	"crypto/sha256"
+	"encoding/hex"
 	"slices"
 	"time"
 
@@ -107,12 +109,14 @@ func (w work) plan(targets []inventory.JobTarget) (*loss.Plan, error) {
 	var all loss.Folder
 	var lost, erased int
 	var asOf time.Time
+	selection := sha256.New()
 	for i, t := range targets {
 		n := w.find(t.UUID)
 		if n == nil {
 			all.Add(t.Name, t.UUID, false, loss.Refused(nil, "There is no such node."))
 			continue
 		}
+		selection.Write([]byte(n.UUID))
 		if n.ProvisionUpdatedAt.After(asOf) {
 			asOf = n.ProvisionUpdatedAt
 		}
@@ -137,7 +141,7 @@ func (w work) plan(targets []inventory.JobTarget) (*loss.Plan, error) {
 	}
 	family.AddTo(&all)
 	plan := all.Plan()
-	plan.AsOf = asOf.UTC().Format(time.RFC3339Nano)
+	plan.AsOf, plan.Selection = asOf.UTC().Format(time.RFC3339Nano), hex.EncodeToString(selection.Sum(nil))
 	plan.Word(w.spec.Target, w.spec.DryRun)
 	if w.spec.Verb == inventory.JobDelete { // each node loses its record
 		plan.Text.Spared = nil
