@@ -87,7 +87,8 @@ export function Confirmation({ order: { action, rows, refused, skipped }, submit
   const meetsHolds = many && action.verb === "maintenance";
   const args = canHarm(action) || meetsHolds ? planArgs(values) : undefined;
   const forecast = useForecast(JSON.stringify(args), () => planOf(action, rows, args!));
-  const stopped = isStopped(forecast.plan);
+  const refusal = forecast.plan?.refusal;
+  const stopped = !!refusal || isStopped(forecast.plan);
   const shown = useShown();
 
   async function send(values: Values) {
@@ -104,7 +105,7 @@ export function Confirmation({ order: { action, rows, refused, skipped }, submit
       {action.warning && <p>{action.warning}</p>}
       {action.warning && active.length > 0 && <p>Active instances: {someInstances(active)}.</p>}
       {children}
-      <Losses forecast={forecast} />
+      {refusal ? <p class="error">{refusal}</p> : <Losses forecast={forecast} />}
       {!stopped && <TypedCheck action={action} rows={rows} />}
       {many && !stopped && <JobOptions />}
     </Form>
