@@ -13,12 +13,16 @@ import { CausesForm } from "./CausesForm";
 import { CleanForm } from "./CleanForm";
 import { InputsForm, Refusal } from "./Confirmation";
 import { DeployForm } from "./DeployForm";
-import { FirmwareForm } from "./FirmwareForm";
 import { FreeForm } from "./FreeForm";
 import { Obstacles } from "./Obstacles";
 import { perform } from "./perform";
 
 const FORMS = { causes: CausesForm, clean: CleanForm, deploy: DeployForm, free: FreeForm, inputs: InputsForm };
+
+async function openFirmwareForm(action: Action, chosen: Row[], rows: Row[]) {
+  const { FirmwareForm } = await import("../shell/laterPages");
+  openDialog(`${action.label}: ${subject(chosen)}`, <FirmwareForm selected={chosen} candidates={rows} />);
+}
 
 function begin(action: Action, chosen: Row[]) {
   const { rows, refused } = recipients(action, chosen);
@@ -30,8 +34,7 @@ function begin(action: Action, chosen: Row[]) {
         <Refusal rows={refused} />
       </Statement>,
     );
-  if (action.form === "firmware")
-    return openDialog(`${action.label}: ${subject(chosen)}`, <FirmwareForm selected={chosen} candidates={rows} />);
+  if (action.form === "firmware") return report(openFirmwareForm(action, chosen, rows));
   const Form = FORMS[action.form ?? "inputs"];
   openDialog(
     `${action.label}: ${subject(rows)}`,
