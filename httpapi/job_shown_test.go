@@ -62,16 +62,22 @@ func TestAJobSparesTheSuccessorOfAnInstanceThatItHasCounted(t *testing.T) { // J
 	t.Parallel()
 	spec := inventory.JobSpec{Verb: inventory.JobProvision, Target: "deleted"}
 	shown := &node.Node{UUID: "n1", ProvisionState: node.Active, ProvisionUpdatedAt: time.Unix(100, 0)}
-	targets := []inventory.JobTarget{{UUID: "n1"}}
+	targets, created := []inventory.JobTarget{{UUID: "n1"}}, time.Unix(150, 0)
 	require.NoError(t, spec.CountInUse(1, targets, inventory.Machines{
 		Find: func(string) *node.Node { return shown }, ChildrenInUse: func(*node.Node) []string { return nil },
 	}))
 
-	require.NoError(t, spec.CheckCounted(shown, targets[0]))
+	require.NoError(t, spec.CheckCounted(shown, targets[0], created))
 	for _, state := range []node.State{node.WaitCallBack, node.Active} {
 		successor := &node.Node{UUID: "n1", ProvisionState: state, ProvisionUpdatedAt: time.Unix(200, 0)}
-		require.ErrorContains(t, spec.CheckCounted(successor, targets[0]), "Left out", state)
+		require.ErrorContains(t, spec.CheckCounted(successor, targets[0], created), "Left out", state)
 	}
+
+	wasFree := inventory.JobTarget{UUID: "n2"}
+	deploying := &node.Node{UUID: "n2", ProvisionState: node.WaitCallBack, ProvisionUpdatedAt: created.Add(time.Second)}
+	require.ErrorContains(t, spec.CheckCounted(deploying, wasFree, created), "Left out")
+	deploying.ProvisionUpdatedAt = created.Add(-time.Second)
+	require.NoError(t, spec.CheckCounted(deploying, wasFree, created), "the job's creator has seen this deployment")
 }
 
 func TestAConfirmedRequestHoldsOnlyForTheVersionThatWasChecked(t *testing.T) { // J7

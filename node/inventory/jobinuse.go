@@ -6,6 +6,7 @@ package inventory
 import (
 	"fmt"
 	"strings"
+	"time"
 
 	"ferrite/internal/errcode"
 	"ferrite/node"
@@ -94,9 +95,11 @@ func (s *JobSpec) CountInUse(expected int, targets []JobTarget, machines Machine
 }
 
 // CheckCounted refuses the job's request to a machine in use that was not counted, or that may have got another instance since.
+// It also refuses to break off a deployment that may have begun after the job was created.
 // The caller must commit the request on this version of the node.
-func (s *JobSpec) CheckCounted(n *node.Node, t JobTarget) error {
-	endsSuccessor := t.InUseSince != nil && EndsDeployment(n, s.Request()) // which is not in use yet
+func (s *JobSpec) CheckCounted(n *node.Node, t JobTarget, created time.Time) error {
+	isNewer := t.InUseSince != nil || n.ProvisionUpdatedAt.After(created)
+	endsSuccessor := isNewer && EndsDeployment(n, s.Request()) // which is not in use yet
 	if !s.Counted() || !s.Loses(n) && !endsSuccessor {
 		return nil
 	}
@@ -106,7 +109,7 @@ func (s *JobSpec) CheckCounted(n *node.Node, t JobTarget) error {
 	}
 	return &node.Error{
 		Op: "bulk", Node: n.UUID, Kind: node.PreconditionFailed, Code: errcode.InUseExceeded,
-		Text: "Left out: the machine is in use, and has changed since the job counted such machines. Check it, then retry with a new expect_in_use (--expect-in-use).",
+		Text: "Left out: the machine is in use or being deployed, and has changed since the job counted such machines. Check it, then retry with a new expect_in_use (--expect-in-use).",
 	}
 }
 

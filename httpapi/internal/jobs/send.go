@@ -9,6 +9,7 @@ import (
 	"errors"
 	"net/http"
 	"runtime/debug"
+	"time"
 
 	"ferrite/httpapi/internal/ops"
 	"ferrite/httpapi/internal/param"
@@ -26,7 +27,8 @@ var errUnchanged = errors.New("unchanged")
 type nodeRequest struct {
 	work
 	*origin
-	target inventory.JobTarget
+	target  inventory.JobTarget
+	created time.Time // when the job was
 }
 
 // origin is a job as an ops.Origin. It collects the audit line of one request.
@@ -54,7 +56,7 @@ func (s *Service) Send(ctx context.Context, job *inventory.Job, body string, tar
 	c.Meta = s.Site.MetaOf(from, c.Who, "")
 	c.Meta.Minor, c.Meta.Rank, c.Meta.Ticket, c.Meta.DryRun = wire.MaxMinor, node.RankBulk, ticket, job.Spec.DryRun
 	c.Meta.Batch = isBatch(job.Spec, job.Total, job.RetryOf != "")
-	r := nodeRequest{s.work(ctx, c, job.Spec, body), o, target}
+	r := nodeRequest{s.work(ctx, c, job.Spec, body), o, target, job.CreatedAt}
 
 	defer func() {
 		if p := recover(); p != nil {
@@ -156,7 +158,7 @@ func (r nodeRequest) sendIfSelected() error {
 	if !matches(n) {
 		return refuse(node.PreconditionFailed, "Left out: the node no longer matches %.200q.", r.terms)
 	}
-	if err := r.spec.CheckCounted(n, r.target); err != nil {
+	if err := r.spec.CheckCounted(n, r.target, r.created); err != nil {
 		return err
 	}
 	if r.spec.UpdatesFirmware() {
