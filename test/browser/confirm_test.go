@@ -77,6 +77,7 @@ func TestOnePersonsMaintenanceLeavesAnothers(t *testing.T) {
 	p.until(`$$("dialog .cause").some(e => e.innerText.includes("DIMM") && (e.click(), true))`)
 	p.auditOnBoth("causes-dialog")
 	p.click("End it")
+	p.sees(".notice", "r1n1 stays in maintenance")
 	p.sees("table", "ended: DIMM")
 	assert.Equal(t, "In use when it was enrolled; fan "+markup, s.field("r1n1", "maintenance_reason"))
 }

@@ -3,6 +3,7 @@
 
 import { useState } from "preact/hooks";
 import type { MaintenanceCause, NodeObstacles } from "../api/types";
+import { announce } from "../state/notice";
 import { closeDialog } from "../ui/Dialog";
 import { Form } from "../ui/Form";
 import { useAPI } from "../ui/hooks";
@@ -17,7 +18,12 @@ function OneNode({ order: { action, rows } }: { order: Order }) {
   const [picked, setPicked] = useState<MaintenanceCause>();
   const chosen = causes.length === 1 ? causes[0] : picked;
   const mayBeInUse = chosen?.kind === "may_be_in_use";
-  const end = () => perform(action, rows, { kind: chosen!.kind, reason: chosen!.reason, even_if_in_use: mayBeInUse }).then(closeDialog);
+
+  async function end() {
+    await perform(action, rows, { kind: chosen!.kind, reason: chosen!.reason, even_if_in_use: mayBeInUse });
+    if (causes.length > 1) announce(`One cause has ended. ${rows[0].name} stays in maintenance.`);
+    closeDialog();
+  }
 
   return (
     <Form submit={mayBeInUse ? "Clear it anyway" : "End it"} danger={mayBeInUse} disabled={!chosen} onCancel={closeDialog} onSubmit={end}>
