@@ -144,7 +144,9 @@ func (x *run) loop(ctx context.Context) error {
 			}
 		}
 		var err error
-		if batch, err = collect(ctx, x.results, cmp.Or(len(j.Running), j.UnderWay(), 1)); err != nil {
+		expected := cmp.Or(len(j.Running), j.UnderWay(), 1)
+		batch, err = collect(ctx, x.results, expected)
+		if err != nil {
 			return err
 		}
 		if now, _ := x.Jobs.store.Get(jobKey(j.UUID)); now.Rev != x.job.rev { // canceled or adopted
