@@ -56,6 +56,17 @@ func (a *nodeActor) logPowerSync(x *node.Synced, n *node.Node) {
 	}
 }
 
+// logSelfOff logs and counts that a machine has switched itself off.
+func (a *nodeActor) logSelfOff(before, after *node.Node) {
+	times := after.SelfOffs()
+	if before == nil || len(times) == 0 || times.Last().Equal(before.SelfOffs().Last()) {
+		return
+	}
+
+	a.f.stats.selfOffs.Add(1)
+	a.f.cfg.Logger.Warn("a machine has switched itself off", "node", a.uuid, "name", after.Name, "times_in_an_hour", len(times), "stays_off", times.LeftOff())
+}
+
 // logGuard logs when a node's guard outlives its flow, and when that ends.
 func (a *nodeActor) logGuard(before, after *node.Node, q *call) {
 	if before == nil {

@@ -201,6 +201,7 @@ func (a *nodeActor) accepted(p *pending, rev node.Rev) {
 	a.logRelease(a.n, n)
 	a.logFault(a.n, n)
 	a.logPowerSync(p.d.Synced, n)
+	a.logSelfOff(a.n, n)
 	a.logSharing(a.n, n)
 	a.logMachine(a.n, n)
 	a.logGuard(a.n, n, p.c)

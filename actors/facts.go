@@ -36,6 +36,7 @@ func (f viewpoint) facts(n *node.Node, m node.Msg) node.Facts {
 	x.Unconfirmed = f.unconfirmed(n, x.Trust)
 	x.DrawsDeployments = f.has(clusterversion.DeploymentURLs)
 	x.NotesCopies = f.has(clusterversion.LateCopies)
+	x.CountsSelfOffs = f.has(clusterversion.SelfOffs)
 	x.SparesUpdates = f.has(clusterversion.BrokenUpdates)
 	x.SparesRepairs = f.has(clusterversion.SparedRepairs)
 	x.TimesErrors = f.has(clusterversion.ErrorTimes)

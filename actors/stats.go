@@ -16,7 +16,7 @@ type counters struct {
 	commits, conflicts                atomic.Uint64
 	parked, lockRefusals, quarantined atomic.Uint64
 	released, claims                  atomic.Uint64
-	shed                              atomic.Uint64
+	shed, selfOffs                    atomic.Uint64
 }
 
 // Stats are a fleet's figures for metrics, benches and the demo.
@@ -31,6 +31,7 @@ type Stats struct {
 	Renewed                           uint64 // permits that aged while their operation waited, and were renewed (S9)
 	Parked, LockRefusals, Quarantined uint64
 	Released                          uint64 // operations ended by force (S13)
+	SelfOffs                          uint64 // times that a machine has switched itself off (P14)
 	Claims                            uint64 // nodes that this conductor became the owner of by a write (S4)
 }
 
@@ -40,7 +41,7 @@ func (f *Fleet) Stats() Stats {
 	return Stats{
 		Actors: s.actors.Load(), Operations: s.operations.Load(), Waiting: f.waiting.count(), Commits: s.commits.Load(), Conflicts: s.conflicts.Load(),
 		Fenced: f.permits.Fenced.Load(), Parked: s.parked.Load(), LockRefusals: s.lockRefusals.Load(), Quarantined: s.quarantined.Load(), Released: s.released.Load(), Claims: s.claims.Load(),
-		Queued: f.slots.Len(), Shed: s.shed.Load(), Expired: f.permits.Expired.Load(), Renewed: f.permits.Renewed.Load(), Stats: f.sweep.Stats(),
+		SelfOffs: s.selfOffs.Load(), Queued: f.slots.Len(), Shed: s.shed.Load(), Expired: f.permits.Expired.Load(), Renewed: f.permits.Renewed.Load(), Stats: f.sweep.Stats(),
 	}
 }
 

@@ -146,6 +146,8 @@ type SyncSample struct {
 	Address string   // resolved address of the BMC's host name; "" = it has no host name, or Failed
 
 	AfterGap bool // P11: the BMC was silent, or this conductor did not read it, since the machine was last seen as recorded
+	Watched  bool // P14: it is "off"; since the last match, no reading has failed or stalled, and only the power sync has had the machine
+	NewlyOff bool // P14: with Watched: no reading since the last match or correction has said so
 	Turn     bool // P10: the reading comes again, because it is the machine's turn to be switched on
 }
 

@@ -95,6 +95,7 @@ type Facts struct {
 	Disks             []any           // of the inventory; known only where the rules need them, and the node has no record of its disks
 	DrawsDeployments  bool            // the cluster's version allows DeploymentIDKey
 	NotesCopies       bool            // the cluster's version allows Node.Copies
+	CountsSelfOffs    bool            // the cluster's version allows SelfOffsKey and Intent.SelfOff
 	KeepsPasswords    bool            // the cluster's version allows KeptPasswordKey
 	NotesDemands      bool            // the cluster's version allows PasswordDemandKey
 	SparesUpdates     bool            // the cluster's version allows Intent.SparesUpdate

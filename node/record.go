@@ -231,6 +231,8 @@ type Intent struct {
 	LeavesOff    bool `json:",omitzero"` // a reboot that is one of many: it starts no machine that it finds off in maintenance; from cluster version 8 on
 	BreaksUpdate bool `json:",omitzero"` // its request has accepted a broken update; likewise
 
+	SelfOff bool `json:",omitzero"` // P14: the power sync starts a machine that has switched itself off; from cluster version 8 on
+
 	CleaningFailure string `json:",omitzero"` // tear down: why the cleaning that follows must fail; see SetProvision
 
 	// Returns says that a manual cleaning has taken the node from available, and ends there.

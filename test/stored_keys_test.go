@@ -33,7 +33,7 @@ var keyLives = map[[2]string]string{
 
 	{"masked", "kept"}: `agent_secret_token bmc_unproven_password boot_url_secret ferrite_secret_boots secret_request_digests`,
 
-	{"shown", "forgotten"}: `dhcp_boot_servers`,
+	{"shown", "forgotten"}: `dhcp_boot_servers self_power_offs`,
 }
 
 var (

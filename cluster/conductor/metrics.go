@@ -42,6 +42,7 @@ var metrics = []metric{
 	{"conductor_bmc_frozen_readings_total", "Readings that nothing followed from because their subnet was down, or might be.", func(f figures) float64 { return float64(f.fleet.Frozen) }},
 	{"conductor_findings_late", "Findings of the power sweep that wait for their turn behind users' requests.", func(f figures) float64 { return float64(f.fleet.Late) }},
 	{"conductor_power_ons_waiting", "Machines that the power sync will switch on when it is their turn in their subnet.", func(f figures) float64 { return float64(f.fleet.Staggered) }},
+	{"conductor_self_power_offs_total", "Times that a machine has switched itself off against its record.", func(f figures) float64 { return float64(f.fleet.SelfOffs) }},
 	{"conductor_lock_refusals_total", "Requests refused with NodeLocked.", func(f figures) float64 { return float64(f.fleet.LockRefusals) }},
 	{"conductor_quarantined_total", "Nodes quarantined because their rules failed.", func(f figures) float64 { return float64(f.fleet.Quarantined) }},
 	{"conductor_releases_total", "Operations ended by force.", func(f figures) float64 { return float64(f.fleet.Released) }},

@@ -201,3 +201,43 @@ func TestAParentsPowerOffTakesItsChildOffTheList(t *testing.T) { // P11
 		assert.Empty(t, u.selected("stayed_off=true"))
 	})
 }
+
+// m0 overheats. The BMC of m1 is away, and then shows its machine as off. A technician switches m2 off in maintenance.
+func TestAMachineThatKeepsSwitchingItselfOffStaysOff(t *testing.T) { // P14
+	slow.Test(t, "it runs a whole conductor")
+	onFakeClock(t, func(t *testing.T) {
+		cfg := settings(t)
+		cfg.Health.Interval = 15 * time.Minute
+		r := runningRack(t, start(t, cfg), 3)
+		u := newJobUser(t, r.c)
+		listed := func() string { return r.want(http.StatusOK, "GET", "x/problems", "") }
+		time.Sleep(2 * time.Minute)
+
+		for round := range 3 {
+			r.want(http.StatusAccepted, "PUT", "nodes/m2/maintenance", `{"reason":"a fan"}`)
+			r.bmcs.BMC(1).SetDead(true)
+			for i := range 3 {
+				r.bmcs.BMC(i).SetPower(false)
+			}
+			time.Sleep(90 * time.Second)
+			r.bmcs.BMC(1).SetDead(false)
+			r.want(http.StatusAccepted, "DELETE", "nodes/m2/maintenance", "")
+			time.Sleep(5 * time.Minute)
+
+			if round < 2 {
+				assert.Contains(t, listed(), `"cause":"Machine: switched itself off, and was started again","severity":"warning","nodes":1`)
+			}
+		}
+
+		assert.Equal(t, "m0", u.selected("stayed_off=true"))
+		assert.Equal(t, "m1 m2", u.selected("power=on"))
+		assert.Contains(t, listed(), `"cause":"Machine: keeps switching itself off, and stays off","severity":"critical","nodes":1`)
+		assert.NotRegexp(t, "started again|power failure", listed())
+		_, page := get(t, r.c.apiURL+"/metrics")
+		assert.Contains(t, page, "\nconductor_self_power_offs_total 3\n")
+
+		assert.Equal(t, "m0:succeeded", u.run("m0", "power", "power on"))
+		time.Sleep(time.Minute)
+		assert.NotContains(t, listed(), "itself")
+	})
+}

@@ -111,7 +111,7 @@ func (p Plan) settings(h Host) map[string]string {
 	if p.Sites == nil {
 		maps.Copy(settings, map[string]string{
 			"api_listen": h.at(portAPI), "api_tls_auto": "true", "auth_strategy": "http_basic", "allow_join": "true",
-			"prefer_console_and_rescue": "true",
+			"prefer_console_and_rescue": "true", "notification_level": "info",
 		})
 	}
 	if p.MaxTeardowns != nil {

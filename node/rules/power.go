@@ -204,6 +204,7 @@ func (s *step) powerDone(m node.Done) (node.Decision, error) {
 		}
 		n.PowerState, n.TargetPowerState = target.Final(), ""
 		belief.Commanded(n)
+		s.countSelfOff(m)
 		endWriteWait(n)
 		s.closePower()
 		s.notice(node.Notice{Action: "power_set", Status: node.End, ToPower: target, PowerUpdate: target.IsReboot() || !m.Already})

@@ -4,6 +4,7 @@
 package rules
 
 import (
+	"fmt"
 	"time"
 
 	"ferrite/node"
@@ -73,6 +74,7 @@ func (s *step) takeReading(m node.SyncSample) (changed bool) {
 	case belief.Force:
 		s.synced(node.Synced{From: m.State, To: s.n.PowerState, Forced: true, Why: "it is not as recorded"})
 		s.openPower(s.n.PowerState, 0, true)
+		s.n.Intent.SelfOff = verdict.Reason == belief.WentOffByItself
 	case belief.GiveUp:
 		s.retriesExceeded(m)
 	}
@@ -119,6 +121,18 @@ func (s *step) followMachine(verdict belief.Verdict) {
 	}
 
 	s.share(s.env.Facts.Shared)
+}
+
+// countSelfOff follows a power action that has succeeded. A request to switch the machine on or off begins the count anew (P14).
+func (s *step) countSelfOff(m node.Done) {
+	switch i := s.n.Intent; {
+	case i.SelfOff && !m.Already:
+		belief.SelfOffReversed(&s.env, s.n)
+		s.history("monitoring", fmt.Sprintf("The machine had switched itself off, and is started again. That is number %d of the %d "+
+			"within an hour after which it stays off.", len(s.n.SelfOffs()), node.SelfOffLimit), true)
+	case !i.Sync && !i.Target.IsReboot():
+		belief.ForgetSelfOffs(s.n)
+	}
 }
 
 // retriesExceeded puts the node into maintenance with the fault "power failure" (spec power.md section 6).

@@ -94,6 +94,13 @@ groups:
         annotations:
           summary: '{{ $value }} machines have a critical problem that nobody has acknowledged'
           description: '`ferrite node problems --unacknowledged` lists them by cause: docs/guides/PROBLEMS.md.'
+      - alert: FerriteMachineWentOff
+        expr: 'sum by (job) (increase(conductor_self_power_offs_total[1h])) > 0'
+        for: 0m
+        labels: {severity: warning}
+        annotations:
+          summary: 'a machine has switched itself off in the last hour'
+          description: '`ferrite node problems --cause itself` names the machines. One that does so three times within an hour stays off. Check its cooling: docs/guides/PROBLEMS.md.'
       - alert: FerriteMachineCritical
         expr: 'ferrite_node_health == 2'
         for: 0m

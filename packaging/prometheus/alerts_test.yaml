@@ -624,3 +624,17 @@ tests:
             exp_annotations:
               summary: 'c1 fails more than 5% of its API requests'
               description: 'conductor_api_request_seconds_count names the routes and statuses. Run `ferrite doctor`, and read the log.'
+  - interval: 1m
+    input_series:
+      - {series: 'conductor_self_power_offs_total{job="a",instance="c1"}', values: '0x20 1x80'}
+      - {series: 'conductor_self_power_offs_total{job="a",instance="c2"}', values: '4x10 0x90'} # a restart
+    alert_rule_test:
+      - {eval_time: 20m, alertname: FerriteMachineWentOff, exp_alerts: []}
+      - {eval_time: 85m, alertname: FerriteMachineWentOff, exp_alerts: []}
+      - eval_time: 22m
+        alertname: FerriteMachineWentOff
+        exp_alerts:
+          - exp_labels: {severity: warning, job: a}
+            exp_annotations:
+              summary: 'a machine has switched itself off in the last hour'
+              description: '`ferrite node problems --cause itself` names the machines. One that does so three times within an hour stays off. Check its cooling: docs/guides/PROBLEMS.md.'

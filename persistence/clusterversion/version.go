@@ -48,6 +48,10 @@ var PasswordDemands = Feature{Name: "advising a new password after a verificatio
 // rests on it. A restore keeps it, like the machine's other values.
 var BMCMACs = Feature{Name: "telling equal machines apart by their BMCs' MAC addresses", Needs: V8}
 
+// SelfOffs stores when a machine has switched itself off. A member of 0.9.0 would neither count that, nor end its problem. A restore
+// forgets it.
+var SelfOffs = Feature{Name: "noticing a machine that switches itself off", Needs: V8}
+
 // SignOuts stamps sessions, and stores the stamps of ended ones. A member of 0.9.0 would accept those, and refuse stamped cookies.
 var SignOuts = Feature{Name: "ending a session's copies by signing out", Needs: V8}
 
@@ -76,7 +80,7 @@ var DeploymentURLs = Feature{Name: "ending the URL of a CD with its deployment",
 var LateCopies = Feature{Name: "waiting for a power command that may still land", Needs: V8}
 
 // features are those that need more than the Floor.
-var features = []Feature{BMCMACs, SignOuts, UnstatedCount, BrokenUpdates, ErrorTimes, KeyedRefusals, DeploymentURLs, LateCopies, KeptPasswords, PasswordDemands, SparedRepairs}
+var features = []Feature{BMCMACs, SelfOffs, SignOuts, UnstatedCount, BrokenUpdates, ErrorTimes, KeyedRefusals, DeploymentURLs, LateCopies, KeptPasswords, PasswordDemands, SparedRepairs}
 
 // Has reports whether a cluster of this version may use a feature.
 func (v Version) Has(f Feature) bool { return v >= f.Needs }

@@ -66,8 +66,16 @@ type observed struct {
 	expiry    atomic.Uint32               // health.Expiry of the last answer
 	failure   atomic.Uint32               // health.Contact of the last reading if it has failed, with maybeLoginBit; else 0
 	hints     atomic.Uint32               // counts the events that it has reported
-	followed  atomic.Bool                 // the machine was seen as recorded, and no reading has failed or stalled since (P11)
+	watch     atomic.Uint32               // one of the values below
 }
+
+// How closely a machine has been watched since it was last seen as recorded. Each value implies those before it, but the first.
+const (
+	afterGap uint32 = iota // a reading has failed or stalled since, or there was none (P11)
+	followed               // none has
+	watched                // nor has it had a maintenance or an operation, other than a correction (P14)
+	seenOff                // and a reading since the last match or correction has found it off
+)
 
 // awaitFirst restarts the wait for the first answer, unless that has come.
 func (o *observed) awaitFirst(now time.Time) {
@@ -141,7 +149,13 @@ func (e *entry) update(n *node.Node) {
 		e.seen.awaitFirst(time.Now())
 	}
 	if n.Maintenance && n.Fault != node.FaultPower { // anybody may switch the machine off by hand meanwhile
-		e.seen.followed.Store(true)
+		e.seen.watch.Store(followed)
+	}
+	if n.Intent != nil && n.Intent.Sync {
+		e.seen.watch.CompareAndSwap(seenOff, watched)
+	} else if mode != modeSync {
+		e.seen.watch.CompareAndSwap(watched, followed)
+		e.seen.watch.CompareAndSwap(seenOff, followed)
 	}
 	counted := e.want.refused.Load()
 	e.expect(n, mode, settings.Policy)
@@ -149,7 +163,7 @@ func (e *entry) update(n *node.Node) {
 	if !first && oldPower != powerCode(n.PowerState) {
 		if n.PowerState == node.PowerOn || n.PowerState == node.PowerOff { // the state was read before it was written
 			e.seen.confirmed.Store(time.Now().UnixNano())
-			e.seen.followed.Store(true)
+			e.seen.watch.Store(followed)
 		}
 		e.readSooner()
 	} else if forgiven {

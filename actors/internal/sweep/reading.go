@@ -125,7 +125,7 @@ func (e *entry) noteStall(now time.Time) {
 	took := now.Sub(e.reading.began)
 	before := time.Duration(e.reading.took) * time.Millisecond
 	if took-before >= stallTime {
-		e.seen.followed.Store(false)
+		e.seen.watch.Store(afterGap)
 	}
 	e.reading.took = int32(took.Milliseconds())
 }
@@ -156,8 +156,8 @@ func (e *entry) matched(rev node.Rev, now time.Time) {
 		e.report(node.HealthSample{Rev: rev, Health: healthValues[health]})
 	}
 	e.seen.confirmed.Store(now.UnixNano())
-	if !e.seen.followed.Load() {
-		e.seen.followed.Store(true)
+	if e.seen.watch.Load() != watched {
+		e.seen.watch.Store(watched)
 	}
 	if e.pace.differs.Load() {
 		e.pace.differs.Store(false)
@@ -176,7 +176,11 @@ func (e *entry) differed(r *result, state node.PowerState) {
 		if e.want.power.Load()&stateBits != powerCode(state) && e.pace.differs.CompareAndSwap(false, true) {
 			e.readSooner()
 		}
-		sample := node.SyncSample{Rev: r.rev, State: state, AfterGap: !e.seen.followed.Load()}
+		sample := node.SyncSample{Rev: r.rev, State: state, AfterGap: e.seen.watch.Load() == afterGap}
+		if state == node.PowerOff && e.seen.watch.Load() >= watched {
+			sample.Watched = true
+			sample.NewlyOff = e.seen.watch.CompareAndSwap(watched, seenOff)
+		}
 		if r.named {
 			sample.Address = r.addr.String()
 		}
@@ -190,7 +194,7 @@ func (e *entry) differed(r *result, state node.PowerState) {
 // failed reports a failure if it counts against the node's retries. Otherwise it reports only a refused login that the record lacks.
 func (e *entry) failed(r *result, err error) {
 	e.s.failures.Add(1)
-	e.seen.followed.Store(false)
+	e.seen.watch.Store(afterGap)
 	var refusal *node.Refusal
 	if b, ok := errors.AsType[*bmc.Error](err); ok && b.Refused != nil && b.Refused.At.UnixNano() != e.want.refused.Load() {
 		refusal = b.Refused

@@ -52,7 +52,7 @@ func TestOnlyAnOutageIsAGap(t *testing.T) { // P11
 	b.pass(2 * testInterval)
 
 	for m, gap := range map[*tableBMC]bool{shutDown: false, cut: true, neverSeen: true} {
-		require.Equal(t, node.SyncSample{Rev: 1, State: node.PowerOff, AfterGap: gap}, b.reported[m.e.uuid])
+		require.Equal(t, node.SyncSample{Rev: 1, State: node.PowerOff, AfterGap: gap, Watched: !gap}, b.reported[m.e.uuid])
 	}
 }
 
@@ -70,7 +70,7 @@ func TestAStalledReadingIsAGapUnlessTheBMCIsAlwaysSlow(t *testing.T) { // P11
 
 			answer(usual, node.PowerOn)
 			answer(20*time.Second, node.PowerOff)
-			require.Equal(t, node.SyncSample{Rev: 1, State: node.PowerOff, AfterGap: gap}, b.reported[m.e.uuid])
+			require.Equal(t, node.SyncSample{Rev: 1, State: node.PowerOff, AfterGap: gap, Watched: !gap, NewlyOff: !gap}, b.reported[m.e.uuid])
 		})
 	}
 }

@@ -15,6 +15,7 @@ import (
 type concerns struct {
 	check     health.MachineCheck
 	stayedOff bool
+	selfOff   health.Fault
 	unerased  []health.Fault
 }
 
@@ -30,12 +31,14 @@ func concernsOf(n *node.Node, intruders []*node.Node, missingPort bool) *concern
 	if missingPort {
 		check.Fault = cmp.Or(check.Fault, sharedOutlet)
 	}
-	return keepIfAny(concerns{check, n.StayedOff(), health.Unerased(n)})
+	selfOffs := n.SelfOffs()
+	afterOutage := n.StayedOff() && !selfOffs.LeftOff()
+	return keepIfAny(concerns{check, afterOutage, health.SelfOff(selfOffs), health.Unerased(n)})
 }
 
 // concernsIn returns those that a health record lists.
 func concernsIn(r health.Record) *concerns {
-	return keepIfAny(concerns{r.MachineCheck(), r.Has(health.FromOutage), r.Unerased()})
+	return keepIfAny(concerns{r.MachineCheck(), r.Has(health.FromOutage), r.SelfOff(), r.Unerased()})
 }
 
 func keepIfAny(c concerns) *concerns {
@@ -54,5 +57,6 @@ func (c *concerns) orNone() concerns {
 
 func (c *concerns) equal(other *concerns) bool {
 	a, b := c.orNone(), other.orNone()
-	return a.check == b.check && a.stayedOff == b.stayedOff && slices.Equal(a.unerased, b.unerased)
+	samePower := a.stayedOff == b.stayedOff && a.selfOff == b.selfOff
+	return a.check == b.check && samePower && slices.Equal(a.unerased, b.unerased)
 }

@@ -186,7 +186,7 @@ func (m *machine) noteMachine(now time.Time) {
 	}
 
 	c := m.concerns.orNone()
-	m.looks = append(m.looks, health.Look{At: now, BMC: m.bmc, Machine: &c.check, StayedOff: &c.stayedOff, Unerased: &c.unerased})
+	m.looks = append(m.looks, health.Look{At: now, BMC: m.bmc, Machine: &c.check, StayedOff: &c.stayedOff, SelfOff: &c.selfOff, Unerased: &c.unerased})
 }
 
 // noteSigns adds a look at bad signs whose visit is late, as when thousands of machines fail at once. The machine is not ok meanwhile.

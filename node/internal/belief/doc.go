@@ -19,6 +19,8 @@
 //	Unproven               nobody has logged in at this address yet                   stale.go
 //	Unwatched              somebody may have started the machine in its maintenance   stale.go
 //
+// It also counts how often the machine has switched itself off, in selfoff.go.
+//
 // Package rules reports what has happened, such as a failed command, a restore or a new address, by calling the
 // function for that event. It also writes the history, the errors and the notifications that follow from a Verdict.
 //

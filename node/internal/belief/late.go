@@ -24,21 +24,25 @@ func inTime(env *node.Env, till time.Time) bool {
 
 // FirstDeadline returns the earliest deadline in a record, if it has any.
 func FirstDeadline(n *node.Node) (first time.Time, found bool) {
-	first = n.MayGoOffTill
-	found = !first.IsZero()
-	if n.Overdue == nil {
-		return first, found
+	add := func(end time.Time, exists bool) {
+		if exists && (!found || end.Before(first)) {
+			first, found = end, true
+		}
 	}
 
-	if !found || n.Overdue.Till.Before(first) {
-		first = n.Overdue.Till
+	add(n.MayGoOffTill, !n.MayGoOffTill.IsZero())
+	add(selfOffsEnd(n))
+	if n.Overdue != nil {
+		add(n.Overdue.Till, true)
 	}
-	return first, true
+	return first, found
 }
 
 // forgetExpired follows a reading that agrees with the record. That also settles a start that was owed, unless
 // the machine may still go off.
 func forgetExpired(env *node.Env, n *node.Node) {
+	forgetOldSelfOffs(env, n)
+
 	_, guarded := n.KeptBMCTask()
 	awaitsTask := guarded && MayRepeatStart(env, n)
 	expired := n.Overdue != nil && !inTime(env, n.Overdue.Till) && !awaitsTask

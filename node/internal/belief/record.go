@@ -16,6 +16,7 @@ func Settle(facts *node.Facts, old, n *node.Node) {
 	settleUnwatched(facts, old, n)
 	settleWanted(old, n)
 	settleOffWithParent(n)
+	settleSelfOffs(n)
 }
 
 // Clear empties the fields of this package.
@@ -38,7 +39,7 @@ func Same(a, b *node.Node) bool {
 	sameAge := a.Unread == b.Unread && a.Doubted == b.Doubted && a.Unwatched == b.Unwatched
 	sameOutage := a.WantedPower == b.WantedPower && a.OffWithParent == b.OffWithParent
 	sameRest := a.SyncFails == b.SyncFails && a.Unproven == b.Unproven
-	samePast := sameCommands && sameOutage
+	samePast := sameCommands && sameOutage && len(a.SelfOffs()) == len(b.SelfOffs())
 	return samePast && sameAge && sameRest
 }
 

@@ -14,6 +14,7 @@ func Restored(n *node.Node) {
 	n.Doubted = false
 	n.Overdue = nil
 	n.WantedPower = ""
+	ForgetSelfOffs(n)
 	ResetRetries(n)
 }
 

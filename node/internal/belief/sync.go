@@ -105,6 +105,8 @@ func (r *reading) correctMachine() Verdict {
 		return r.count()
 	case facts.Unsure: // it is not known yet whether another node has the same machine
 		return Verdict{Action: Ignore}
+	case r.State == node.PowerOff:
+		return r.startAgain()
 	default:
 		return Verdict{Action: Force}
 	}

@@ -27,10 +27,10 @@ const (
 	GiveUp                // no retry is left, and the node enters maintenance
 )
 
-// Reason says why a reading is believed.
+// Reason says why a reading is believed, or what a correction reverses.
 type Reason uint8
 
-// The reasons. All but NotForced are exceptions, which exceptions.go and parents.go explain.
+// The reasons. All but NotForced are explained in exceptions.go, parents.go and selfoff.go.
 const (
 	noReason Reason = iota
 	NotForced
@@ -49,6 +49,8 @@ const (
 	StartedInMaintenance
 	ParentOff
 	ParentStarted
+	WentOffByItself
+	KeepsGoingOff
 )
 
 // Suspicion is a sign that a machine is in use, although its record may not say so.

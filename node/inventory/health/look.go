@@ -24,6 +24,7 @@ type Look struct {
 	Machine  *MachineCheck
 
 	StayedOff *bool    // as the node's record says
+	SelfOff   *Fault   // likewise
 	Unerased  *[]Fault // likewise
 
 	ConsoleError *string // why its line has stayed down; "" = it is back
@@ -126,6 +127,9 @@ func (r Record) After(l Look, seen Sightings, settle time.Duration) (Record, boo
 	}
 	if l.StayedOff != nil {
 		t.replace(FromOutage, stayedOffFaults(*l.StayedOff))
+	}
+	if l.SelfOff != nil {
+		t.replace(FromSelfOff, []Fault{*l.SelfOff})
 	}
 	if l.ConsoleError != nil {
 		t.replace(FromConsole, consoleFaults(*l.ConsoleError))

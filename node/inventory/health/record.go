@@ -26,6 +26,7 @@ const (
 	FromRamdisk   Source = "ramdisk"
 	FromCleaning  Source = "cleaning"
 	FromOutage    Source = "power failure"
+	FromSelfOff   Source = "power-off"
 	FromConsole   Source = "console"
 )
 

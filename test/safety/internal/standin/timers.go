@@ -66,7 +66,7 @@ func (s *Site) Sync(n *Node) {
 	if failure == "" && state == n.PowerState {
 		n.confirmedAt = s.world.Now()
 	}
-	s.tell(n, node.SyncSample{Rev: n.Rev, State: state, Failed: failure != "", Err: failure})
+	s.tell(n, node.SyncSample{Rev: n.Rev, State: state, Failed: failure != "", Err: failure, Watched: state == node.PowerOff})
 }
 
 // compareReading passes on the question that a reading raises, and reports whether the reading may enter the record.
