@@ -5,12 +5,17 @@ package main
 
 import (
 	"bytes"
+	"cmp"
+	"fmt"
 	"os"
 	"strings"
 	"testing"
 
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
+
+	"ferrite/internal/sim"
+	"ferrite/internal/sim/simtest"
 )
 
 func TestEnrollFromAPipeWarnsAndChecksLikeTheAction(t *testing.T) {
@@ -67,5 +72,61 @@ func TestRepeatingAnEnrollmentAddsTheMachinesWithLateLeases(t *testing.T) {
 	assert.Equal(t, "127.9.0.2", n.DriverInfo["ipmi_address"])
 
 	assert.Regexp(t, "^2\n.*--leases: sheet.csv: line 1 is no lease", transcript("node enroll --file sheet.csv --leases sheet.csv"))
-	assert.Regexp(t, "^2\n.*--leases needs --file", transcript("node enroll --update sheet.csv --leases leases"))
+	assert.Regexp(t, "^2\n.*--leases needs --file or --update", transcript("node enroll n3 --bmc 127.9.0.3 --leases leases"))
+}
+
+func TestALeaseThatLeadsToAnotherMachineFailsItsRow(t *testing.T) {
+	bmcs := simtest.Fleet(t, func(c *sim.Config) { c.BMCs = 2 })
+	api, _ := conductorWithNodes(t, 0)
+	t.Chdir(t.TempDir())
+	lease := func(bmc int) {
+		require.NoError(t, os.WriteFile("leases", fmt.Appendf(nil, "0 3c:ec:ef:00:00:01 %s * *\n", bmcs.Addr(bmc).Addr()), 0o600))
+	}
+	sheet := fmt.Sprintf("name,bmc_mac,bmc_port,bmc_user,bmc_password\nn1,3CECEF000001,%d,admin,password\n", bmcs.Addr(0).Port())
+	require.NoError(t, os.WriteFile("sheet.csv", []byte(sheet), 0o600))
+	lease(0)
+	succeeds(t, "node enroll --file sheet.csv --leases leases --wait")
+
+	lease(1)
+	assert.Regexp(t, `(?s)^1\n.*n1 failed: .*"SIM-0", but the BMC reports "SIM-1"`, updateWith(t, sheet, "--leases leases"))
+	assert.True(t, readNode(t, api, "n1").Maintenance)
+
+	lease(0)
+	assert.Regexp(t, "(?s)^0\n.*changed: n1", updateWith(t, sheet, "--leases leases"), "the stranger's number is not expected")
+}
+
+func TestAnUpdateFollowsLeases(t *testing.T) {
+	api, _ := conductorWithNodes(t, 0)
+	t.Chdir(t.TempDir())
+	lease := func(hosts ...int) {
+		var text []byte
+		for i, host := range hosts {
+			text = fmt.Appendf(text, "0 3c:ec:ef:00:00:0%d 127.9.0.%d * *\n", i+1, host)
+		}
+		require.NoError(t, os.WriteFile("leases", text, 0o600))
+	}
+	addresses := func() (all []any) {
+		for _, name := range []string{"n1", "n2", "n3"} {
+			n, err := api.GetNode(t.Context(), name)
+			require.NoError(t, err)
+			all = append(all, cmp.Or(n.DriverInfo["ipmi_address"], n.DriverInfo["redfish_address"]))
+		}
+		return all
+	}
+	const rows = "name,driver,bmc,bmc_mac,bmc_user,bmc_password\nn1,ipmi,,3CECEF000001,a,b\nn2,ipmi,DHCP,3CECEF000002,a,b\nn3,redfish,,3CECEF000003,a,b\n"
+	const update = "node enroll --update sheet.csv --leases leases"
+	require.NoError(t, os.WriteFile("sheet.csv", []byte(rows), 0o600))
+	lease(1, 2, 3)
+	require.Regexp(t, "^0\n", transcript("node enroll --file sheet.csv --leases leases"))
+	require.Regexp(t, "^0\n", transcript("node set n3 bmc=http://127.9.0.3:8000/"))
+	assert.Regexp(t, "(?s)^0\n.*nothing was written", transcript(update))
+
+	lease(2, 1, 7)
+	assert.Regexp(t, "(?s)^2\n.*--allow swap", transcript(update))
+	assert.Regexp(t, "^0\n", transcript(update+" --allow swap"))
+	assert.Equal(t, []any{"127.9.0.2", "127.9.0.1", "http://127.9.0.7:8000/"}, addresses())
+
+	lease(4)
+	assert.Regexp(t, "(?s)^0\n.*bmc stays: no lease for 3c:ec:ef:00:00:02", transcript(update))
+	assert.Equal(t, []any{"127.9.0.4", "127.9.0.1", "http://127.9.0.7:8000/"}, addresses())
 }

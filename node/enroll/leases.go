@@ -35,8 +35,8 @@ func (r Record) bmcMACColumns() []string {
 	return slices.DeleteFunc(slices.Sorted(maps.Keys(r.Values)), func(key string) bool { return !holdsBMCMAC(key) })
 }
 
-// UseLeases makes [Plan] look up the BMCs that have no address in a lease file of dnsmasq or Kea. A machine without exactly one
-// valid lease gets a Refusal.
+// UseLeases makes [Plan] and [PlanUpdate] look up the BMCs that have no address in a lease file of dnsmasq or Kea. A new machine
+// without exactly one valid lease gets a Refusal, and an enrolled one keeps its address.
 func UseLeases(records []Record, file string) error {
 	table, err := leases.Read(file)
 	if err != nil {
@@ -107,6 +107,54 @@ func (m *Machine) readLease(r Record, reach node.Reach, port string) {
 	m.leased = true
 }
 
+// followLease puts the leased address of an enrolled node's BMC into a row that has none.
+func (r *rowUpdate) followLease() {
+	key := "driver_info." + r.reach.Address
+	hasAddress := func(column string) bool {
+		given := words(r.record.Values[column])
+		return given != "" && !isPlaceholder(given)
+	}
+	looksUp := r.record.leases != nil && r.reach.Address != ""
+	if !looksUp || hasAddress("bmc") || hasAddress(key) {
+		return
+	}
+
+	port, _ := r.record.takeLeasePort(nil, r.reach)
+	r.record.Values = node.Without(r.record.Values, "bmc", key)
+	address, err := r.record.leasedAddress()
+	if err != nil {
+		r.note("bmc stays: %s", err)
+		return
+	}
+	r.record.Values = node.With(r.record.Values, "bmc", withHost(r.cells[key], address, port))
+	r.leased = true
+}
+
+// expectSameMachine has the node's serial number compared at a leased address, if the row has none. The conductor alone would take a
+// stranger that is off for a new board, but a lease may be out of date. In a person's maintenance, the board may really be new.
+func (r *rowUpdate) expectSameMachine() {
+	inRepair := r.node.Fields["maintenance"] == true && textOf(r.node.Fields, "fault") == ""
+	mayDiffer := inRepair || r.record.file.leftOut["serial"]
+	if r.leased && r.moved != nil && !mayDiffer {
+		r.Serial = cmp.Or(r.Serial, textOf(r.node.Fields, "serial"))
+	}
+}
+
+// hostOfAddress splits a BMC's address into its scheme, its port and its path.
+var hostOfAddress = regexp.MustCompile(`^(\w+://)?(?:\[.*\]|[^:/]*)(:\d+)?(/.*)?$`)
+
+// withHost returns an address with another host, and with another port unless that is empty.
+func withHost(address, host, port string) string {
+	if port != "" {
+		port = ":" + port
+	}
+	parts := hostOfAddress.FindStringSubmatch(address)
+	if parts == nil { // a bare IPv6 address
+		return host + port
+	}
+	return parts[1] + host + cmp.Or(port, parts[2]) + parts[3]
+}
+
 // checkLease fails a machine whose lease contradicts an enrolled node. The file is not at fault, so its other rows go on.
 // own is the BMC of the machine's node, and holder the node with the leased address; "" and nil = there is none.
 func (m *Machine) checkLease(own string, holder *Enrolled) {
@@ -114,9 +162,9 @@ func (m *Machine) checkLease(own string, holder *Enrolled) {
 	case !m.leased:
 		return
 	case own != "" && own != m.BMC:
-		m.Refusal = fmt.Errorf(`its lease leads to %s, but its node has the BMC %s: if that has moved, run "ferrite node set %s bmc=ADDRESS"`, m.BMC, own, m.Name)
+		m.Refusal = fmt.Errorf(`its lease leads to %s, but its node has the BMC %s: if that has moved, use --update instead of --file`, m.BMC, own)
 	case holder != nil && holder.label() != m.Name:
-		m.Refusal = fmt.Errorf(`its lease leads to %s, the BMC of the node %s: if that has moved, run "ferrite node set %[2]s bmc=ADDRESS"`, m.BMC, holder.label())
+		m.Refusal = fmt.Errorf(`its lease leads to %s, the BMC of the node %s: if that has moved, first apply its row with --update`, m.BMC, holder.label())
 	default:
 		return
 	}

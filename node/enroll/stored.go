@@ -53,7 +53,7 @@ var (
 
 // StoredFields returns the fields of a node that the update of some records reads.
 func StoredFields(records []Record) []string {
-	fields := slices.Concat(EnrolledFields, plainFields, objectFields)
+	fields := slices.Concat(EnrolledFields, plainFields, objectFields, []string{"fault"})
 	for _, column := range stateColumns {
 		if slices.ContainsFunc(records, func(r Record) bool { return r.Values[column] != nil }) {
 			fields = append(fields, column)

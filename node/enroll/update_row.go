@@ -28,6 +28,7 @@ type rowUpdate struct {
 	emptied []string          // the cells that the node has and the row leaves empty
 	moved   *Enrolled         // the node with its new BMC; nil = its power commands reach the same machine as before
 
+	leased        bool // the row has its BMC's address from a lease
 	withholdsMark bool // the row's retirement and maintenance are a mark of use that the node does not get
 }
 
@@ -53,6 +54,7 @@ func (r *rowUpdate) compare() error {
 		return err
 	}
 	r.reach = r.updater.Drivers.Of(&node.Node{Interfaces: map[string]string{"power": power}}, "power").Reach
+	r.followLease()
 	given := &Machine{Body: map[string]any{}}
 	fields, err := given.read(r.record.writable(), r.reach)
 	if err != nil {
@@ -77,6 +79,7 @@ func (r *rowUpdate) compare() error {
 	}
 	r.compareReadOnly()
 	r.compareSerial()
+	r.expectSameMachine()
 	r.guardUse()
 	return nil
 }

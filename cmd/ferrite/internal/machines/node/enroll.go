@@ -55,7 +55,7 @@ in_use, any field of a node such as driver, members such as extra.rack or proper
 ipmi_cipher_suite. Flags give the values that the file leaves out. Verification compares serial with the BMC's.
 
 --leases finds each BMC without an address by its bmc_mac, in the lease file of dnsmasq or Kea. A row without exactly one valid
-lease fails, and the others go on. See docs/guides/RACK.md.
+lease fails, and the others go on. With --update, the address of an enrolled node follows its lease. See docs/guides/RACK.md.
 
 A machine that the file shows as in use stays in state enroll, retired and in maintenance, so that it is not erased.
 Only --ignore-columns in_use takes all machines as free. A doubtful column like Status only warns if --ignore-columns names it.
@@ -184,9 +184,8 @@ func (e *enrollment) records(stdin io.Reader, args []string) ([]enroll.Record, e
 	if e.file == "" && (len(e.columns) > 0 || e.mapping.IgnoreOthers) {
 		return nil, errors.New("--column and --ignore-other-columns need --file")
 	}
-	addsFromFile := e.file != "" && e.update.file == ""
-	if e.leases != "" && !addsFromFile {
-		return nil, errors.New("--leases needs --file")
+	if e.leases != "" && e.file == "" {
+		return nil, errors.New("--leases needs --file or --update")
 	}
 	if e.ironic != (ironicFlags{}) {
 		if e.ironic.url == "" || e.file != "" || e.bmcs != "" {
