@@ -14,13 +14,16 @@ import (
 )
 
 // LogFormat returns the maker of handlers for lines that end up in out. The format is "json", "text", or else text only on a terminal.
-func LogFormat(out io.Writer, format string, level slog.Leveler) func(io.Writer) slog.Handler {
+// replace is the ReplaceAttr of JSON lines, and may be nil.
+func LogFormat(out io.Writer, format string, level slog.Leveler, replace func([]string, slog.Attr) slog.Attr) func(io.Writer) slog.Handler {
 	automatic := format != "json" && IsTerminal(out)
 	if format == "text" || automatic {
 		colour := PaletteFor(out)
 		return func(w io.Writer) slog.Handler { return NewTextHandler(w, level, colour) }
 	}
-	return func(w io.Writer) slog.Handler { return slog.NewJSONHandler(w, &slog.HandlerOptions{Level: level}) }
+	return func(w io.Writer) slog.Handler {
+		return slog.NewJSONHandler(w, &slog.HandlerOptions{Level: level, ReplaceAttr: replace})
+	}
 }
 
 // textHandler is a human-readable slog.Handler: "15:04:05 WARN message key=value".

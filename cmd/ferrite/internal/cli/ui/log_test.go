@@ -65,7 +65,7 @@ func TestConsoleLogCannotDriveTheTerminal(t *testing.T) {
 
 func TestLoggerOffATerminalIsJSON(t *testing.T) {
 	var b bytes.Buffer
-	slog.New(LogFormat(&b, "auto", slog.LevelInfo)(&b)).Info("ready", "api", "x")
+	slog.New(LogFormat(&b, "auto", slog.LevelInfo, nil)(&b)).Info("ready", "api", "x")
 	if !strings.HasPrefix(b.String(), `{"time":`) || !strings.Contains(b.String(), `"api":"x"`) {
 		t.Errorf("%s", b.String())
 	}

@@ -4,6 +4,7 @@
 package serve
 
 import (
+	"errors"
 	"io"
 	"log/slog"
 	"os"
@@ -14,6 +15,7 @@ import (
 	"ferrite/cmd/ferrite/internal/cli/ui"
 	"ferrite/internal/config"
 	"ferrite/internal/host/logqueue"
+	"ferrite/persistence"
 )
 
 // How long an end waits for a log output that takes no line.
@@ -25,7 +27,19 @@ const (
 // logSettings returns the format that the settings ask for, of lines that go to the standard error.
 func logSettings(s *config.Config, level *slog.LevelVar) func(io.Writer) slog.Handler {
 	setLevel(level, s)
-	return ui.LogFormat(os.Stderr, s.String("log_format"), level)
+	return ui.LogFormat(os.Stderr, s.String("log_format"), level, withCause)
+}
+
+// withCause marks the error of a write that has found no leader, or has lost it.
+func withCause(_ []string, a slog.Attr) slog.Attr {
+	if a.Key != "error" {
+		return a
+	}
+	err, _ := a.Value.Any().(error)
+	if errors.Is(err, persistence.ErrNoQuorum) || errors.Is(err, persistence.ErrUnknown) {
+		return slog.Group("", slog.String("error", err.Error()), slog.Bool("no_leader", true))
+	}
+	return a
 }
 
 // openOutput returns the conductor's log output, whose reader can neither stop nor end the process.

@@ -10,7 +10,6 @@ import (
 	"github.com/stretchr/testify/assert"
 
 	"ferrite/client"
-	"ferrite/persistence"
 )
 
 func TestWhoIsKilled(t *testing.T) {
@@ -33,13 +32,6 @@ func TestAWarningIsNotRepeatedAtOnce(t *testing.T) {
 	assert.False(t, r.isNew("no quorum", now.Add(repeatAfter-time.Second)))
 	assert.True(t, r.isNew("no quorum", now.Add(repeatAfter)))
 	assert.Len(t, r.shown, 1)
-}
-
-func TestAWriteThatMeetsAnElectionIsNotShown(t *testing.T) {
-	assert.True(t, followsElection(map[string]any{"error": persistence.ErrNoQuorum.Error() + ": the asked member does not lead the log"}))
-	assert.True(t, followsElection(map[string]any{"error": persistence.ErrUnknown.Error() + ": leadership lost"}))
-	assert.False(t, followsElection(map[string]any{"error": persistence.ErrDiskLow.Error()}))
-	assert.False(t, followsElection(nil))
 }
 
 func TestFurtherConductorsGetTheNextPorts(t *testing.T) {

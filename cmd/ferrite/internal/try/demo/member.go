@@ -21,7 +21,6 @@ import (
 	"ferrite/client"
 	"ferrite/cmd/ferrite/internal/cli/ui"
 	"ferrite/internal/host/launch"
-	"ferrite/persistence"
 )
 
 // demoMember is one conductor of a demo: a process that may be killed and started again.
@@ -132,10 +131,7 @@ func (c *demoCluster) quiet(text string) bool {
 
 // followsElection reports whether a log line is about a write that has met a change of the leader. The conductor repeats such a write,
 // and has a line of its own for a leader that stays away.
-func followsElection(line map[string]any) bool {
-	cause, _ := line["error"].(string)
-	return strings.Contains(cause, persistence.ErrNoQuorum.Error()) || strings.Contains(cause, persistence.ErrUnknown.Error())
-}
+func followsElection(line map[string]any) bool { return line["no_leader"] == true }
 
 func (m *demoMember) pid() int { return m.process.Load().Cmd.Process.Pid }
 
