@@ -72,17 +72,18 @@ func endReason(r *request) error {
 		if err != nil {
 			return err
 		}
-		return r.submit(n, m, http.StatusAccepted)
+	} else {
+		m.Only = n.ReasonNamed(reason)
 	}
 
-	m.Only = n.ReasonNamed(reason)
-	endsNothing := len(n.HoldsAfter(m)) == len(n.Holds())
+	endsNothing := args["kind"] == nil && len(n.HoldsAfter(m)) == len(n.Holds())
 	if endsNothing {
 		if err := loss.CheckReason(reason, []*node.Node{n}); err != nil {
 			return err
 		}
 	}
-	return r.submit(n, m, http.StatusAccepted)
+	r.empty(http.StatusAccepted)
+	return r.caller().EndMaintenance(context.Background(), n, m)
 }
 
 func (o requestOrigin) SelectedBy() (string, error) {

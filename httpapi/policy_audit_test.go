@@ -60,3 +60,9 @@ func TestTheAuditLineNamesANewOwnerOrLessee(t *testing.T) {
 
 	assert.Contains(t, c.lineOf(201, "POST", "/v1/nodes", `{"driver":"fake-hardware","owner":"red-id"}`), `"owner":"red-id"`)
 }
+
+func TestTheAuditLineNamesTheReasonThatEnds(t *testing.T) {
+	c := newCloud(t)
+	c.rewriteShared(func(n *node.Node) { n.AddHold(node.Hold{Kind: node.HoldBatch, Reason: "fan", Author: "anna"}) })
+	assert.Contains(t, c.lineOf(202, "POST", "/v1/x/nodes/shared/maintenance/end", `{"reason":"fan"}`), `"ends":"fan"`)
+}

@@ -6,8 +6,10 @@ package ops
 import (
 	"cmp"
 	"context"
+	"strings"
 
 	"ferrite/internal/errcode"
+	"ferrite/internal/text/redact"
 	"ferrite/node"
 	"ferrite/node/inventory/selector"
 	"ferrite/node/inventory/wire"
@@ -44,6 +46,9 @@ func (c Caller) EndMaintenance(ctx context.Context, n *node.Node, m node.SetMain
 	}
 	if err != nil {
 		return err
+	}
+	if m.Only != nil {
+		c.Tell("ends", redact.URLs(cmp.Or(m.Only.Fault, strings.Join(m.Only.Texts, "; "))))
 	}
 	return c.Command(ctx, n, m)
 }
