@@ -39,6 +39,7 @@ func (f viewpoint) facts(n *node.Node, m node.Msg) node.Facts {
 	x.CountsSelfOffs = f.has(clusterversion.SelfOffs)
 	x.SparesUpdates = f.has(clusterversion.BrokenUpdates)
 	x.SparesRepairs = f.has(clusterversion.SparedRepairs)
+	x.TimesRenames = f.has(clusterversion.RenameTimes)
 	x.TimesErrors = f.has(clusterversion.ErrorTimes)
 	x.KeepsPasswords = f.has(clusterversion.KeptPasswords)
 	x.NotesDemands = f.has(clusterversion.PasswordDemands)

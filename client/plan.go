@@ -17,11 +17,8 @@ type Plan struct {
 	Lost    int `json:"lost"`    // machines in use whose instance ends, whose node is deleted, or whose disks change
 	Running int `json:"running"` // running systems that lose power or are rebooted
 
-	// AsOf is the last provision_updated_at among the nodes, for the function AsOf. A conductor of 0.9.0 leaves it empty.
+	// AsOf stands for the nodes' present names and instances, for the function AsOf. A conductor of 0.9.0 leaves it empty.
 	AsOf string `json:"as_of"`
-
-	// Selection is a digest of the nodes' UUIDs. It changes if a name has come to mean another node.
-	Selection string `json:"selection"`
 
 	// DestroysData says that an instance ends, or that a disk of any machine is or may be erased or written.
 	DestroysData bool `json:"destroys_data"`

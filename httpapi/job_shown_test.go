@@ -27,6 +27,7 @@ func (w *world) edit(uuid string, change func(*node.Node)) {
 // enter puts a running machine into a state at some second.
 func (w *world) enter(uuid string, state node.State, second int64) {
 	w.edit(uuid, func(n *node.Node) {
+		n.CreatedAt = time.Unix(1, 0)
 		n.ProvisionState, n.ProvisionUpdatedAt, n.PowerState = state, time.Unix(second, 123456789).UTC(), node.PowerOn
 	})
 }
@@ -56,6 +57,22 @@ func TestAConfirmationCoversOnlyTheInstancesThatItsPlanHasShown(t *testing.T) { 
 	w.want(409, "PUT", "/v1/nodes/n1/states/power", `{"target":"power off"}`, asOf)
 	w.want(202, "PUT", "/v1/nodes/n1/states/power", `{"target":"rebooting"}`) // the header of an earlier request does not linger
 	w.want(202, "PUT", "/v1/nodes/n2/states/power", `{"target":"power off"}`, asOf)
+}
+
+func TestAConfirmationCoversNoNodeThatHasGotItsNameSince(t *testing.T) { // J7
+	t.Parallel()
+	const job = `{"verb":"delete","selector":"n1","expect_in_use":0}`
+	w := newWorld(t, withJobs)
+	n1 := w.named("n1")
+	asOf := func() string {
+		return fmt.Sprint("Ferrite-As-Of: ", w.want(200, "POST", "/v1/x/plan", job).get("as_of"))
+	}
+	before := asOf()
+	w.edit(n1, func(n *node.Node) { n.RenamedAt = uint32(n.CreatedAt.Unix() + 1) })
+
+	assert.Contains(t, w.want(409, "POST", "/v1/x/bulk", job, before).text, "node n1 has been renamed")
+	assert.Contains(t, w.want(409, "DELETE", "/v1/nodes/n1", "", before).text, "node n1 has been renamed")
+	w.want(204, "DELETE", "/v1/nodes/n1", "", asOf())
 }
 
 func TestAJobSparesTheSuccessorOfAnInstanceThatItHasCounted(t *testing.T) { // J7

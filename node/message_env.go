@@ -100,6 +100,7 @@ type Facts struct {
 	NotesDemands      bool            // the cluster's version allows PasswordDemandKey
 	SparesUpdates     bool            // the cluster's version allows Intent.SparesUpdate
 	SparesRepairs     bool            // the cluster's version allows Intent.LeavesOff
+	TimesRenames      bool            // the cluster's version allows RenamedAt
 	TimesErrors       bool            // the cluster's version allows ErrorSince
 	ChangesPasswords  bool            // SetBMCPassword: the driver can
 	AtSameHost        *Node           // SetBMCPassword: another node whose BMC is at the same host; nil = there is none

@@ -51,6 +51,7 @@ type Node struct {
 	DisablePowerOff   bool   `patch:"disable_power_off"`
 
 	// Set by the conductor.
+	RenamedAt            uint32 `json:",omitzero"` // J7: Unix time, rounded up; 0 = never; from cluster version 8 on
 	PowerState           PowerState
 	TargetPowerState     PowerState // on, off or ""
 	ProvisionState       State

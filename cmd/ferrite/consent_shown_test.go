@@ -99,6 +99,6 @@ func TestAnAnswerDoesNotCoverANodeThatHasTakenTheName(t *testing.T) { // J7
 	s.question()
 	succeeds(t, "node set n2 name=n3")
 	succeeds(t, "node set n1 name=n2")
-	assert.Contains(t, s.press("y\nn\n").end(1), "A name now means another node")
+	assert.Contains(t, s.press("y\n").end(1), "node n2 has been renamed since the plan was shown")
 	assert.Contains(t, activeNodes(), "n[2-3]")
 }

@@ -36,7 +36,7 @@ func outer(n *node.Node) node.Node {
 	o.Suspect, o.Check = false, node.Check{}
 	o.WasAvailable = false
 	o.SSH = nil
-	o.AgentStart = 0
+	o.AgentStart, o.RenamedAt = 0, 0
 	o.Newcomer = ""
 	o.StoredHolds = nil
 	o.ErrorNote, o.ErrorSince = node.ErrorNote{}, 0

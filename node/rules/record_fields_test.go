@@ -33,7 +33,7 @@ var fieldLives = map[fieldLife]string{
 
 	{"inner", "kept"}: `Unproven ConsoleWanted ConsoleError UpdatedAt Owner Paused Refused Resolved Shared MayGoOffTill
 		TimelineSeq Outer Fenced Quarantined Unread Suspect Reinstalls ProvisionalDeploy ErrorNote Machine
-		SSH Newcomer ShownInfo Hardware StoredSteps Rev Created AgentStart OffWithParent ErrorSince`,
+		SSH Newcomer ShownInfo Hardware StoredSteps Rev Created AgentStart OffWithParent ErrorSince RenamedAt`,
 
 	{"inner", "forgotten"}: `Intent SyncFails Overdue Doubted Check WantedPower Undo`,
 

@@ -68,6 +68,9 @@ var SparedRepairs = Feature{Name: "sparing a machine that was switched off by ha
 // ErrorTimes stores since when a node has its last error. A member of 0.9.0 would drop that at its next commit.
 var ErrorTimes = Feature{Name: "clearing the old error of a node that keeps changing", Needs: V8}
 
+// RenameTimes stores when a node has got its name. A member of 0.9.0 would drop that at its next commit. A restore keeps it.
+var RenameTimes = Feature{Name: "refusing a confirmed request to a node that has been renamed since its plan", Needs: V8}
+
 // KeyedRefusals stores a refusal under its idempotency key. A member of 0.9.0 would answer a repeat as if it had succeeded.
 var KeyedRefusals = Feature{Name: "stopping a request whose repeat was refused", Needs: V8}
 
@@ -80,7 +83,7 @@ var DeploymentURLs = Feature{Name: "ending the URL of a CD with its deployment",
 var LateCopies = Feature{Name: "waiting for a power command that may still land", Needs: V8}
 
 // features are those that need more than the Floor.
-var features = []Feature{BMCMACs, SelfOffs, SignOuts, UnstatedCount, BrokenUpdates, ErrorTimes, KeyedRefusals, DeploymentURLs, LateCopies, KeptPasswords, PasswordDemands, SparedRepairs}
+var features = []Feature{BMCMACs, SelfOffs, SignOuts, UnstatedCount, BrokenUpdates, ErrorTimes, RenameTimes, KeyedRefusals, DeploymentURLs, LateCopies, KeptPasswords, PasswordDemands, SparedRepairs}
 
 // Has reports whether a cluster of this version may use a feature.
 func (v Version) Has(f Feature) bool { return v >= f.Needs }

@@ -47,6 +47,15 @@ func TestEveryClientGetsTheSameRefusalsAndWarnings(t *testing.T) {
 		gist:    "instance will be removed.*r1n1 has changed since the plan was shown",
 		check:   func(s *site) { assert.Equal(s.t, "active", s.field("r1n1", "provision_state")) },
 	}, {
+		name:    "a confirmation meets a renamed node", // J7
+		prepare: func(s *site) { deploy(s.enroll(1, 1), "provide") },
+		request: order{nodes: 1, verb: "provision", target: "deleted", command: "undeploy", menu: "v", item: "Undeploy", meanwhile: func(s *site) {
+			s.call("PATCH", "nodes/r1n1", []object{{"op": "replace", "path": "/name", "value": "spare"}})
+			s.call("PATCH", "nodes/spare", []object{{"op": "replace", "path": "/name", "value": "r1n1"}})
+		}},
+		gist:  "instance will be removed.*r1n1 has been renamed since the plan was shown",
+		check: func(s *site) { assert.Equal(s.t, "active", s.field("r1n1", "provision_state")) },
+	}, {
 		name: "a reboot meets a machine under repair",
 		prepare: func(s *site) {
 			s.enroll(8, 8).switchOff("r1n1") // the command asks if more than five machines stop

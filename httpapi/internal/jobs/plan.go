@@ -6,8 +6,6 @@ package jobs
 import (
 	"cmp"
 	"context"
-	"crypto/sha256"
-	"encoding/hex"
 	"slices"
 	"time"
 
@@ -109,16 +107,14 @@ func (w work) plan(targets []inventory.JobTarget) (*loss.Plan, error) {
 	var all loss.Folder
 	var lost, erased int
 	var asOf time.Time
-	selection := sha256.New()
 	for i, t := range targets {
 		n := w.find(t.UUID)
 		if n == nil {
 			all.Add(t.Name, t.UUID, false, loss.Refused(nil, "There is no such node."))
 			continue
 		}
-		selection.Write([]byte(n.UUID))
-		if n.ProvisionUpdatedAt.After(asOf) {
-			asOf = n.ProvisionUpdatedAt
+		if shown := ops.ShownAt(n); shown.After(asOf) {
+			asOf = shown
 		}
 		l, err := w.of(n)
 		if err != nil {
@@ -141,7 +137,7 @@ func (w work) plan(targets []inventory.JobTarget) (*loss.Plan, error) {
 	}
 	family.AddTo(&all)
 	plan := all.Plan()
-	plan.AsOf, plan.Selection = asOf.UTC().Format(time.RFC3339Nano), hex.EncodeToString(selection.Sum(nil))
+	plan.AsOf = asOf.UTC().Format(time.RFC3339Nano)
 	plan.Word(w.spec.Target, w.spec.DryRun)
 	if w.spec.Verb == inventory.JobDelete { // each node loses its record
 		plan.Text.Spared = nil

@@ -35,7 +35,6 @@ type Plan struct {
 	Lost         int      `json:"lost"`
 	Running      int      `json:"running"`
 	AsOf         string   `json:"as_of"`
-	Selection    string   `json:"selection"`
 	DestroysData bool     `json:"destroys_data"`
 	Groups       []*Group `json:"groups"`
 	Warnings     []string `json:"warnings"`

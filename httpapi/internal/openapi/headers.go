@@ -21,7 +21,7 @@ var requestHeaders = map[string]string{
 	"Last-Event-ID":       "The revision after which a watch continues. It wins over the argument from.",
 	"Ferrite-Stale":       "Send 1 to get the conductor's own copy at once, even if it has no quorum.",
 	"Ferrite-Batch":       "Send 1 if many nodes get this request. A maintenance then keeps earlier reasons, and does not end while the machine may be in use. A reboot is refused for a machine that is off and in maintenance.",
-	"Ferrite-As-Of":       "The as_of of a plan that was confirmed. The request gets 409 if it would harm a newer instance.",
+	"Ferrite-As-Of":       "The as_of of a plan that was confirmed. The request gets 409 if it would harm a newer instance, or reach a renamed node.",
 	"Ferrite-Selected-By": "The field terms by which the node was selected, percent-encoded. If they name a reason or a fault, only that one ends.",
 	"Ferrite-UI":          "Send 1 from a web page. A refusal then has Ferrite-Auth instead of WWW-Authenticate, which opens the browser's dialog.",
 }

@@ -103,8 +103,6 @@ func (o Order) ask(c *cobra.Command) (Given, error) {
 		case agreed == nil && !o.needsConsent(plan):
 			o.warn(c, plan)
 			return Given{Typed: true, InUse: &plan.InUse, asOf: plan.AsOf}, nil
-		case agreed != nil && namesOtherNodes(plan, agreed):
-			fmt.Fprintln(log, "\nA name now means another node, or none. Nothing has been sent yet.")
 		case agreed != nil && !exceeds(plan, agreed):
 			return Given{Typed: true, Asked: true, InUse: &plan.InUse, asOf: agreed.AsOf}, nil
 		case agreed != nil:
@@ -203,11 +201,6 @@ func exceeds(plan, agreed *client.Plan) bool {
 		}
 	}
 	return countNodes(plan.Groups, harms) > countNodes(agreed.Groups, harms) || plan.Lost > agreed.Lost
-}
-
-// namesOtherNodes reports whether two plans for the same names are of different nodes. A conductor of 0.9.0 cannot tell.
-func namesOtherNodes(plan, agreed *client.Plan) bool {
-	return plan.Selection != "" && agreed.Selection != "" && plan.Selection != agreed.Selection
 }
 
 // nodeLoss is one thing that a node loses.
