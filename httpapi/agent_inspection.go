@@ -4,6 +4,7 @@
 package httpapi
 
 import (
+	"context"
 	"fmt"
 	"net/http"
 	"slices"
@@ -41,6 +42,10 @@ func inspectionRoutes() []route {
 		method: post, path: "/x/nodes/{node}/hardware/refresh", rule: policy.Must("node:hardware:refresh"), handle: strict(withNode(refreshHardware)),
 		doc: openapi.NoContent("Read model, serial number and firmware from the BMC", nil),
 	}, {
+		method: post, path: "/x/nodes/{node}/hardware/compare", rule: policy.Must("node:hardware:refresh"), handle: compareSerial,
+		doc: openapi.Call("Compare a serial number with the BMC's, and hold the node if it differs", http.StatusOK,
+			openapi.Object("serial!", "string"), openapi.For[wire.SerialVerdict]("SerialVerdict")),
+	}, {
 		method: post, path: "/continue_inspection", handle: continueInspection, // public (isPublic), so it names no rule
 		doc: openapi.Call("Deliver an agent's inventory", http.StatusAccepted, openapi.Object("inventory!", "object"), openapi.Object(), "node_uuid"),
 	}}
@@ -73,6 +78,27 @@ func showHardware(r *request, n *node.Node) error {
 
 func refreshHardware(r *request, n *node.Node) error {
 	return r.submit(n, node.RefreshHardware{}, http.StatusNoContent)
+}
+
+func compareSerial(r *request) error {
+	args, err := r.arguments("serial")
+	if err != nil {
+		return err
+	}
+	serial, _ := args["serial"].(string)
+	if strings.TrimSpace(serial) == "" {
+		return invalid("Invalid serial: wanted the machine's serial number, found %s", wire.Shown(args["serial"]))
+	}
+
+	n, err := r.theNode()
+	if err != nil {
+		return err
+	}
+	verdict, err := r.caller().CompareSerial(context.Background(), n, serial)
+	if err != nil {
+		return err
+	}
+	return r.marshal(http.StatusOK, verdict)
 }
 
 // continueInspection takes an agent's inventory (spec agent.md section 8). Agents send no version, so 1.1 is served too.

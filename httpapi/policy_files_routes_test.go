@@ -57,7 +57,7 @@ var closedBy = map[string][]string{
 	"node:get_console":         {"GET consoles", "GET nodes/{node}/console", "POST nodes/{node}/console", "GET nodes/{node}/console/log"},
 	"node:get_states":          {"GET advice", "GET nodes/{node}/obstacles"},
 	"node:history:get":         {"GET nodes/{node}/timeline", "GET nodes/{node}/events", "GET problems"},
-	"node:inventory:get":       {"GET nodes/{node}/hardware", "POST nodes/{node}/hardware/refresh", "GET nodes/{node}/sensors"},
+	"node:inventory:get":       {"GET nodes/{node}/hardware", "POST nodes/{node}/hardware/refresh", "POST nodes/{node}/hardware/compare", "GET nodes/{node}/sensors"},
 	"node:bios:get":            {"GET baselines", "GET baselines/{baseline}", "GET drift", "GET nodes/{node}/baseline"},
 	"node:set_provision_state": {"POST nodes/{node}/deploy", "POST nodes/{node}/rebuild", "POST nodes/{node}/check/deploy", "POST nodes/{node}/release"},
 	"node:set_indicator_state": {"PUT nodes/{node}/identify"},

@@ -45,7 +45,8 @@ func TestNodeEnroll(t *testing.T) {
 	require.NoError(t, os.WriteFile("notes.csv", fmt.Appendf(nil, "name,bmc,Remarks\nn2,%s,loud\n", b), 0o600))
 	assert.Regexp(t, "(?s)^2\n.*-> left out.*extra.remarks.*--column Remarks=\n", transcript(command+"-f notes.csv"))
 	assert.Equal(t, "0\nalready enrolled: n2\n", transcript(command+"-f notes.csv --ignore-columns Remarks"))
-	assert.Contains(t, transcript(command+"-f rack.csv --set extra.rack=r7"), "already enrolled (extra.rack not changed, use")
+	assert.Regexp(t, `^1\n.*keeps other values of extra.rack: .*--update`, transcript(command+"-f rack.csv --set extra.rack=r7"))
+	assert.Regexp(t, `^0\n.*already enrolled \(properties.cpus not changed, use`, transcript(command+"-f rack.csv --set properties.cpus=7"))
 }
 
 func TestEnrollAgainCorrectsARefusedLogin(t *testing.T) {

@@ -234,7 +234,7 @@ func TestSerialNumbersRevealSwappedRows(t *testing.T) {
 	}
 	require.NoError(t, os.WriteFile("in.csv", []byte(rows(0, 2, 1)), 0o600))
 	enroll := fmt.Sprintf("node enroll -f in.csv --bmc-user admin --set bmc_password=password --bmc-port %d", bmcs.Addr(0).Port())
-	assert.Contains(t, transcript(enroll), "compared with the BMCs' only after verification")
+	succeeds(t, enroll)
 	assert.Regexp(t, `(?s)^0\n0 to change, 0 new, 3 unchanged\n.*n\[0-2\]: the serial number is not compared`, updateWith(t, rows(0, 2, 1), ""))
 	assert.Regexp(t, `^1\nmanageable, serial number confirmed: n0\nn1 failed: .*"sim-1", but the BMC reports "SIM-2"; the node is in maintenance.*the BMC's number for n2, so rows may be swapped`, transcript(enroll+" --wait"))
 	n, err := api.GetNode(t.Context(), "n1")
@@ -249,7 +249,7 @@ func TestSerialNumbersRevealSwappedRows(t *testing.T) {
 
 	succeeds(t, "node maintenance off n0")
 	bmcs.BMC(0).SetPassword("another")
-	assert.Regexp(t, `(?s)^1\n.*n0 failed: it was changed, but its new BMC could not be asked.*refused.*the node is in maintenance`, updateWith(t, rows(0), ""))
+	assert.Regexp(t, `(?s)^1\n.*n0 failed: it was changed, but its BMC has not shown the serial number "sim-0".*refused.*the node is in maintenance`, updateWith(t, rows(0), ""))
 }
 
 func TestAFileCorrectsOrDropsTheExpectedSerialNumber(t *testing.T) {

@@ -49,6 +49,7 @@ var (
 	AlreadyDeployed    = define("already_deployed", No, "A job has found the node deployed as it asks.")
 	NoFreeMachine      = define("no_free_machine", No, "No free machine fits the allocation.")
 	NoMatch            = define("no_match", No, "The selector matches no node.")
+	NotApplied         = define("not_applied", No, "A machine is enrolled already, and its node keeps other values in some of the given columns.")
 	UnknownReason      = define("unknown_reason", No, "The node is in maintenance, but not for the reason that should end.")
 	JobExists          = define("job_exists", No, "A job with this UUID was started before.")
 	NoInterval         = define("no_interval", No, "Nothing was started: waves that restart machines in use need an interval.")

@@ -12,7 +12,6 @@ import (
 	"strconv"
 	"strings"
 
-	"ferrite/node"
 	"ferrite/node/inventory/wire"
 )
 
@@ -87,14 +86,4 @@ func (m *Machine) Unverified() string {
 		return "no BMC address"
 	}
 	return ""
-}
-
-// warnOfTraits says if the enrolled node e keeps other traits; nil = there is none.
-func (m *Machine) warnOfTraits(e *Enrolled) {
-	if e == nil || e.State == node.Enroll && len(e.Traits) == 0 {
-		return
-	}
-	if slices.ContainsFunc(m.Traits, func(trait string) bool { return !slices.Contains(e.Traits, trait) }) {
-		m.Warnings = append(m.Warnings, "the node is already enrolled, so its traits are not changed")
-	}
 }

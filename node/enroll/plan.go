@@ -122,7 +122,6 @@ func Plan(records []Record, defaults map[string]any, enrolled []Enrolled, driver
 			found.add(m.Source, askForPassword(m.file.isUploaded()))
 		}
 		m.planProtection(existing["UUID "+m.UUID], slices.Contains(allow, RiskMark))
-		m.warnOfTraits(existing["UUID "+m.UUID])
 		if id != "" {
 			claim(m, "UUID "+id)
 		}

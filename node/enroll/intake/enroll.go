@@ -23,7 +23,7 @@ func Enroll(a wire.Arrival, r Records) Stage {
 			return p.Stage
 		}
 		p.complete()
-		p.Outcome.Unapplied = unapplied(a.Node, p.n)
+		p.Outcome.Unapplied = unapplied(a, p.n)
 	}
 	p.addMissing(Ports, "address", a.Ports)
 
@@ -35,7 +35,7 @@ func Enroll(a wire.Arrival, r Records) Stage {
 	case state == node.Manageable:
 		p.compareLate()
 	}
-	p.Outcome = JudgeSerial(a, p.Outcome)
+	p.Outcome = judgeColumns(JudgeSerial(a, p.Outcome))
 	return p.result()
 }
 
@@ -133,6 +133,7 @@ func (p *planner) complete() {
 
 	if len(a.Traits) > 0 && len(n.Traits) == 0 {
 		p.write(SetTraits(a.Traits))
+		n.Traits = a.Traits
 	}
 	if a.Maintenance != "" && n.Maintenance && n.MaintenanceReason == "" {
 		p.write(SetMaintenance{Reason: a.Maintenance})

@@ -42,6 +42,25 @@ func JudgeSerial(a wire.Arrival, found wire.Arrived) wire.Arrived {
 	return found
 }
 
+// judgeColumns fails the last outcome of a machine whose node has not got some columns.
+func judgeColumns(found wire.Arrived) wire.Arrived {
+	ignored := slices.DeleteFunc(slices.Clone(found.Unapplied), isRewritten)
+	if len(ignored) == 0 || found.Awaits != "" || found.Error != "" {
+		return found
+	}
+	found.Status, found.Code, found.Retry = http.StatusConflict, errcode.NotApplied, errcode.No
+	found.Error = fmt.Sprintf(`the node is enrolled already, and keeps other values of %.300s: `+
+		`leave those columns out, change the node, or apply the file with "ferrite node enroll --update"`, strings.Join(ignored, ", "))
+	return found
+}
+
+// isRewritten reports whether verifications, inspections or deployments change a column, so that a node outgrows any file.
+func isRewritten(column string) bool {
+	found := []string{"vendor", "capabilities", "cpus", "cpu_arch", "memory_mb", "local_gb"}
+	field, key, _ := strings.Cut(column, ".")
+	return field == "instance_info" || field == "properties" && slices.Contains(found, key)
+}
+
 // SerialMismatch words a difference.
 func SerialMismatch(given, reported string) string {
 	return fmt.Sprintf("the file has the serial number %.60q, but the BMC reports %.60q", given, reported)
@@ -59,8 +78,12 @@ func otherSettings(given map[string]any, n *node.Node) map[string]any {
 	return other
 }
 
-// unapplied names the columns in which the given fields differ from an enrolled node. Secrets are not compared.
-func unapplied(fields map[string]any, n *node.Node) (columns []string) {
+// unapplied names the columns in which a source differs from an enrolled node. Secrets are not compared.
+func unapplied(a wire.Arrival, n *node.Node) (columns []string) {
+	if slices.ContainsFunc(a.Traits, func(trait string) bool { return !slices.Contains(n.Traits, trait) }) {
+		columns = append(columns, "traits")
+	}
+	fields := a.Node
 	info, _ := fields["driver_info"].(map[string]any)
 	for key := range otherSettings(info, n) {
 		if !redact.SecretName(key) {

@@ -60,6 +60,12 @@ type Arrived struct {
 	Retry  string `json:"retry,omitempty"`
 }
 
+// SerialVerdict is the answer of POST /v1/x/nodes/{node}/hardware/compare.
+type SerialVerdict struct {
+	SerialCheck SerialCheck `json:"serial_check"`
+	Error       string      `json:"error,omitempty"` // why the node was put into maintenance; "" = it was not
+}
+
 // SerialCheck says how the serial number of a source compares with the one that the BMC has reported.
 type SerialCheck string
 

@@ -14,8 +14,8 @@ const MAX_SHOWN = 200;
 
 const failureOf = (machine: Machine) => machine.error ?? machine.verification_error;
 
-function warningsOf({ warnings = [], unapplied }: Machine): string[] {
-  return unapplied ? [...warnings, `Not changed, because the node is enrolled already: ${unapplied.join(", ")}.`] : warnings;
+function warningsOf({ warnings = [], unapplied, error }: Machine): string[] {
+  return unapplied && !error ? [...warnings, `Not changed, because the node is enrolled already: ${unapplied.join(", ")}.`] : warnings;
 }
 
 /** Failures come first, then warnings, then the machines that are being verified. */

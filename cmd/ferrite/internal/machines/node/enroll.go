@@ -163,7 +163,7 @@ func ofPrograms(machines []*enroll.Machine) (count int) {
 	return count
 }
 
-// checkNew refuses the machines whose driver or interfaces are not enabled, and says what becomes of their serial numbers.
+// checkNew refuses the machines whose driver or interfaces are not enabled, and notes their serial numbers.
 func (e *enrollment) checkNew(c *cobra.Command, api *client.Client, machines []*enroll.Machine) error {
 	offered, err := listObjects(c.Context(), api, "drivers", "?detail=true&")
 	if err == nil {
@@ -174,9 +174,6 @@ func (e *enrollment) checkNew(c *cobra.Command, api *client.Client, machines []*
 		return cmdutil.Explain(err, e.API)
 	}
 	e.rowOfSerial = enroll.RowsOfSerials(machines)
-	if !e.Wait && slices.ContainsFunc(machines, func(m *enroll.Machine) bool { return m.Serial != "" && m.UUID == "" }) {
-		ui.Warn(c.ErrOrStderr(), "serial numbers are compared with the BMCs' only after verification: repeat the command with --wait")
-	}
 	return nil
 }
 

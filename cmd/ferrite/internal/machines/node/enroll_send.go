@@ -16,6 +16,7 @@ import (
 	"ferrite/cmd/ferrite/internal/cli/batch"
 	"ferrite/cmd/ferrite/internal/cli/cmdutil"
 	"ferrite/cmd/ferrite/internal/cli/ui"
+	"ferrite/internal/errcode"
 	"ferrite/internal/sched/ctxtime"
 	"ferrite/node"
 	"ferrite/node/enroll"
@@ -88,7 +89,7 @@ func (e *enrollment) send(ctx context.Context, api *client.Client, a wire.Arriva
 	switch {
 	case e.single.stepsIn(err):
 		return e.single.send(ctx, api, a)
-	case found.Error != "" && found.SerialCheck == "": // otherwise the request was carried out
+	case found.Error != "" && found.SerialCheck == "" && found.Code != errcode.NotApplied: // otherwise the request was carried out
 		return found, &client.Error{
 			Method: http.MethodPost, Path: path, Status: found.Status, Text: found.Error, ErrorCode: found.Code,
 		}
@@ -150,6 +151,9 @@ func (e *enrollment) endOf(m *enroll.Machine, isNew bool, found wire.Arrived) st
 	}
 	return end
 }
+
+// serialNote ends the outcome of a node.
+func serialNote(check wire.SerialCheck) string { return ", serial number " + string(check) }
 
 // enrollHint says how many of the failed machines have a node nevertheless, and how to finish them.
 func enrollHint(failed []string, machines map[string]*enroll.Machine) string {

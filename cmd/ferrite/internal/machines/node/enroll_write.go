@@ -5,12 +5,14 @@ package node
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"net/http"
 
 	"ferrite/client"
 	"ferrite/cmd/ferrite/internal/cli/batch"
 	"ferrite/node/enroll"
+	"ferrite/node/inventory/wire"
 )
 
 // changeWriter sends the requests of changes.
@@ -38,8 +40,22 @@ func (w *changeWriter) apply(ctx context.Context, c *enroll.Change) (end string,
 	if err != nil || c.Serial == "" {
 		return "changed", err
 	}
-	note, err := w.compareNewBMC(ctx, c)
-	return "changed" + note, err
+	return w.compareNewBMC(ctx, c)
+}
+
+// compareNewBMC returns the conductor's verdict on the machine at a node's new address.
+func (w *changeWriter) compareNewBMC(ctx context.Context, c *enroll.Change) (end string, _ error) {
+	var verdict wire.SerialVerdict
+	err := w.retry(ctx, true, func() error {
+		return w.api.Do(ctx, http.MethodPost, "/v1/x/nodes/"+c.UUID+"/hardware/compare", map[string]string{"serial": c.Serial}, &verdict)
+	})
+	switch {
+	case err != nil:
+		return "", fmt.Errorf(`it was changed, but not compared: check the serial number in "ferrite node inventory NAME --refresh": %w`, err)
+	case verdict.Error != "":
+		return "", batch.NotSent(errors.New("it was changed, but " + verdict.Error))
+	}
+	return "changed" + serialNote(verdict.SerialCheck), nil
 }
 
 // stepTries is how often a step reads its node again because the node has changed in other ways.
