@@ -8,6 +8,7 @@ import (
 	"iter"
 	"net/http"
 	"net/url"
+	"strconv"
 	"time"
 
 	"github.com/google/uuid"
@@ -23,6 +24,10 @@ type JobOptions struct {
 	Timeout     float64 `json:"timeout,omitempty"`      // seconds for each node; default no limit
 	Wait        *bool   `json:"wait,omitempty"`         // wait for the end of each operation; default true
 	DryRun      bool    `json:"dry_run,omitempty"`      // check the requests and change nothing
+
+	// WaveCheck makes each wave wait for ContinueJob: "before", or "after" if the caller also checks that the last wave is back in
+	// service, which takes the place of an Interval. With "none", a retry drops the check of the first job.
+	WaveCheck string `json:"wave_check,omitempty"`
 
 	ConfirmActive bool `json:"confirm_active,omitempty"` // a firmware job may reboot the nodes that are active now; a retry does not inherit it
 
@@ -58,6 +63,9 @@ type Job struct {
 	Waves    int       `json:"waves"`
 
 	NextWaveAt time.Time `json:"next_wave_at,omitzero"` // when the pause between two waves ends; zero = the job does not pause
+
+	WaitingWave  int       `json:"waiting_wave,omitempty"` // the wave that waits for ContinueJob; 0 = none
+	WaitingUntil time.Time `json:"waiting_until,omitzero"` // when the job is canceled unless that wave is continued
 
 	User       string    `json:"user,omitempty"`
 	Project    string    `json:"project,omitempty"`
@@ -151,6 +159,16 @@ func (c *Client) ListJobs(ctx context.Context, states ...string) ([]*Job, error)
 // JobNodes yields the nodes of a job in order; with states, only those in one of them. It ends after the first error.
 func (c *Client) JobNodes(ctx context.Context, id string, states ...string) iter.Seq2[*JobNode, error] {
 	return pages[JobNode](ctx, c, jobPath(id)+"/nodes?"+url.Values{"state": states}.Encode(), "nodes")
+}
+
+// WaveNodes returns the nodes of one wave of a job. Waves are counted from 1.
+func (c *Client) WaveNodes(ctx context.Context, id string, wave int) ([]*JobNode, error) {
+	return collect(pages[JobNode](ctx, c, jobPath(id)+"/nodes?wave="+strconv.Itoa(wave), "nodes"))
+}
+
+// ContinueJob starts the job's WaitingWave. A repeated or late call changes nothing.
+func (c *Client) ContinueJob(ctx context.Context, id string, wave int) (*Job, error) {
+	return c.job(ctx, http.MethodPost, jobPath(id)+"/continue", map[string]int{"wave": wave})
 }
 
 // CancelJob stops a job from starting more nodes. Operations that have started continue.

@@ -12,6 +12,7 @@ import (
 
 	"ferrite/httpapi/internal/jobs"
 	"ferrite/httpapi/internal/openapi"
+	"ferrite/httpapi/internal/param"
 	"ferrite/httpapi/internal/receipts"
 	"ferrite/httpapi/policy"
 	"ferrite/node"
@@ -24,6 +25,7 @@ type Jobs interface {
 	jobs.Store
 	Create(ctx context.Context, job *inventory.Job, body string, targets []inventory.JobTarget, receipt *node.Receipt) error
 	Cancel(ctx context.Context, id, reason string) (*inventory.Job, error)
+	Continue(ctx context.Context, id string, wave int) (*inventory.Job, error)
 	List() []*inventory.Job
 }
 
@@ -42,10 +44,13 @@ func jobRoutes() []route {
 		doc: openapi.OK("Show a job's progress", progress),
 	}, {
 		method: get, path: "/x/bulk/{job}/nodes", rule: policy.Must("bulk:get"), handle: withJobs(strict(listJobNodes)), rank: node.RankBulk,
-		doc: openapi.OK("List a job's results by node", results, "state", "limit", "marker"),
+		doc: openapi.OK("List a job's results by node", results, "state", "wave", "limit", "marker"),
 	}, {
 		method: post, path: "/x/bulk/{job}/cancel", rule: policy.Must("bulk:cancel"), handle: withJobs(cancelJob), rank: node.RankCommand,
 		doc: openapi.Call("Cancel a job", http.StatusAccepted, nil, progress),
+	}, {
+		method: post, path: "/x/bulk/{job}/continue", rule: policy.Must("bulk:create"), handle: withJobs(continueJob), rank: node.RankCommand,
+		doc: openapi.Call("Start the waiting wave of a job", http.StatusAccepted, openapi.Object("wave!", "int"), progress),
 	}, {
 		method: post, path: "/x/bulk/{job}/retry", rule: policy.Must("bulk:create"), handle: withJobs(retryJob), rank: node.RankBulk,
 		doc: openapi.Call("Retry the failed nodes of a job", http.StatusAccepted, openapi.Object(append(jobOptionMembers(), jobs.MixedModelsOption, "bool")...), progress),
@@ -147,6 +152,33 @@ func cancelJob(r *request) error {
 	ctx, cancel := r.waitContext()
 	defer cancel()
 	if job, err = r.s.cfg.Jobs.Cancel(ctx, job.UUID, "canceled by "+cmp.Or(r.user, "an anonymous client")); err != nil {
+		return err
+	}
+	return r.marshal(http.StatusAccepted, wire.ShowJob(job))
+}
+
+// continueJob is POST /v1/x/bulk/{job}/continue.
+func continueJob(r *request) error {
+	args, err := r.arguments("wave")
+	if err != nil {
+		return err
+	}
+	job, err := r.theJob()
+	if err != nil {
+		return err
+	}
+	wave := 0
+	if err := param.Int(args, "wave", 1, float64(job.Waves()), &wave); err != nil {
+		return err
+	}
+	if wave == 0 {
+		return invalid("The wave is missing: wanted the job's waiting_wave, so that a repeated request starts no second one.")
+	}
+	r.tell("job", job.UUID, "wave", wave)
+
+	ctx, cancel := r.waitContext()
+	defer cancel()
+	if job, err = r.s.cfg.Jobs.Continue(ctx, job.UUID, wave); err != nil {
 		return err
 	}
 	return r.marshal(http.StatusAccepted, wire.ShowJob(job))

@@ -59,7 +59,7 @@ func showJob(r *request) error {
 	return r.marshal(http.StatusOK, wire.ShowJob(job))
 }
 
-// listJobNodes is GET /v1/x/bulk/{job}/nodes?state=&limit=&marker=; the marker is the index of the last node seen.
+// listJobNodes is GET /v1/x/bulk/{job}/nodes?state=&wave=&limit=&marker=; the marker is the index of the last node seen.
 func listJobNodes(r *request) error {
 	job, err := r.theJob()
 	if err != nil {
@@ -77,10 +77,20 @@ func listJobNodes(r *request) error {
 	if err != nil {
 		return err
 	}
-	results, err := r.s.cfg.Jobs.Results(job, marker+1, limit, states...)
+	wave, err := r.intArg("wave", 0, 1, job.Waves())
 	if err != nil {
 		return err
 	}
+	begin, end := 0, job.Total
+	if wave > 0 {
+		begin, end = job.WaveBegin(wave), job.WaveBegin(wave+1)
+	}
+	begin = max(begin, marker+1)
+	results, err := r.s.cfg.Jobs.Results(job, begin, min(limit, end-begin), states...)
+	if err != nil {
+		return err
+	}
+	results = slices.DeleteFunc(results, func(x inventory.JobResult) bool { return x.Index >= end })
 	nodes := make([]wire.JobNode, len(results))
 	for i, x := range results {
 		nodes[i] = wire.JobNode{Index: x.Index, UUID: x.UUID, Name: x.Name, State: x.State, Unchanged: x.Unchanged, Status: x.Status, Error: r.jobError(x), FinishedAt: x.FinishedAt}
@@ -91,8 +101,8 @@ func listJobNodes(r *request) error {
 		}
 	}
 	page := map[string]any{"nodes": nodes}
-	if len(results) == limit && results[limit-1].Index < job.Total-1 {
-		next := url.Values{"limit": {strconv.Itoa(limit)}, "marker": {strconv.Itoa(results[limit-1].Index)}, "state": r.args("state")}
+	if len(results) == limit && results[limit-1].Index < end-1 {
+		next := url.Values{"limit": {strconv.Itoa(limit)}, "marker": {strconv.Itoa(results[limit-1].Index)}, "state": r.args("state"), "wave": r.args("wave")}
 		page["next"] = r.base + "/v1/x/bulk/" + job.UUID + "/nodes?" + next.Encode()
 	}
 	return r.marshal(http.StatusOK, page)

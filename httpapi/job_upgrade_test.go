@@ -30,6 +30,12 @@ func TestAJobMayBreakAnUpdateOnlyAfterTheUpgrade(t *testing.T) { // L1
 	w.want(202, "POST", "/v1/x/bulk", `{"selector":"*","verb":"power","target":"power off"}`)
 }
 
+func TestWavesWaitOnlyAfterTheUpgrade(t *testing.T) { // L1
+	w := newWorld(t, withJobs, func(c *httpapi.Config) { c.Versions = unfinishedUpgrade{} })
+	w.seed()
+	w.want(409, "POST", "/v1/x/bulk", `{"selector":"*","verb":"power","target":"power off","wave_check":"after"}`)
+}
+
 func TestOnlyFerritesRouteEndsOneReason(t *testing.T) { // G3
 	const path = "/v1/nodes/" + sampleNode
 	w := newWorld(t)

@@ -46,7 +46,7 @@ var closedBy = map[string][]string{
 	"node:list_all": {
 		"GET fleet", "GET fields", "GET watch", "GET firmware", "GET firmware/incomparable", "GET uncleanable", "GET summary",
 		"GET doubt", "GET teardown-limit", "POST plan", "GET bulk", "POST bulk", "GET bulk/{job}", "GET bulk/{job}/nodes",
-		"GET bulk/{job}/plan", "POST bulk/{job}/cancel", "POST bulk/{job}/retry", "GET prometheus/targets",
+		"GET bulk/{job}/plan", "POST bulk/{job}/cancel", "POST bulk/{job}/continue", "POST bulk/{job}/retry", "GET prometheus/targets",
 	},
 	"node:get:filter_threshold node:get:driver_info": {
 		"GET notifications", "GET backup", "GET summary", "GET cluster/owners/{node}", "POST enroll/plan", "GET nodes/{node}/logs",

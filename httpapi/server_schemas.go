@@ -34,6 +34,7 @@ func jobOptionMembers() []any {
 	return []any{
 		"uuid", "string", "concurrency", "int", "wave_size", "int", "interval", "number", "max_failures", "int or null",
 		"timeout", "number", "wait", "bool", "dry_run", "bool", "confirm_active", "bool", "expect_in_use", "int",
+		"wave_check", openapi.Enum(string(inventory.CheckBefore), string(inventory.CheckAfter), jobs.NoWaveCheck),
 	}
 }
 

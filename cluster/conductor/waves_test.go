@@ -28,6 +28,17 @@ func TestWavesThatRestartMachinesInUseNeedAnInterval(t *testing.T) {
 		_, err = reboot(client.JobOptions{Concurrency: 2})
 		require.ErrorContains(t, err, "--wave-size 2 --interval", "only waves have a pause")
 
+		_, err = reboot(client.JobOptions{WaveSize: 1, WaveCheck: "before"})
+		assert.Equal(t, errcode.NoInterval, client.CodeOf(err), "a drain does not wait for the last wave")
+		checked, err := reboot(client.JobOptions{WaveSize: 1, WaveCheck: "after"})
+		require.NoError(t, err)
+		r.want(400, "POST", "x/bulk/"+checked.UUID+"/continue", `{}`, "waiting_wave")
+		r.want(400, "POST", "x/bulk/"+checked.UUID+"/continue", `{"wave":4}`)
+		r.want(409, "POST", "x/bulk/"+checked.UUID+"/continue", `{"wave":2}`)
+		require.Equal(t, "m0:skipped m1:skipped m2:skipped", u.results(u.CancelJob(ctx, checked.UUID)))
+		r.want(400, "POST", "x/bulk/"+checked.UUID+"/retry", `{"wave_check":"none"}`, "need an interval")
+		r.want(400, "POST", "x/bulk/"+checked.UUID+"/retry", `{"wave_check":["after"]}`, "Invalid wave_check")
+
 		job, err := reboot(client.JobOptions{WaveSize: 1, Interval: 3600})
 		require.NoError(t, err)
 		testwait.Until(t, "the first wave", func() bool { j, err := u.GetJob(ctx, job.UUID); return err == nil && j.Counts.Succeeded == 1 })

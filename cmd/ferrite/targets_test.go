@@ -45,7 +45,7 @@ func TestCommandsWithTargetsTakeTheSameFlags(t *testing.T) {
 		if hasNodes := strings.Contains(c.Use, "TARGETS") || strings.Contains(c.Use, "NODE"); !hasNodes || aboutOneNode[path] != "" {
 			return
 		}
-		wanted := []string{"select", "wave-size", "interval", "max-failures", "dry-run", "fanout", "timeout", "yes"}
+		wanted := []string{"select", "wave-size", "interval", "before", "after", "max-failures", "dry-run", "fanout", "timeout", "yes"}
 		if changesNoTarget[path] {
 			wanted = wanted[:1]
 		}

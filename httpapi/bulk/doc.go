@@ -5,7 +5,7 @@
 //
 // # Usage
 //
-// [Jobs] creates, reads and cancels jobs for the API. Each conductor runs one [Runner], which works on the jobs that
+// [Jobs] creates, reads, continues and cancels jobs for the API. Each conductor runs one [Runner], which works on the jobs that
 // were created there, adopts those of dead conductors, and deletes expired ones. ADR 25 explains the design.
 //
 // # Concurrency

@@ -127,7 +127,11 @@ func (x *run) loop(ctx context.Context) error {
 		}
 		tx, first := record(j, batch), j.Started
 		x.stopped.Store(j.TooManyFailures() || j.FirstFailed() || j.AtTeardownLimit)
-		if !j.BetweenWaves() || j.Spec.DryRun || !time.Now().Before(nextWave) {
+		if len(batch) > 0 && j.WaitingWave() > 0 {
+			j.WaveEndedAt = time.Now().UTC()
+		}
+		pauses := j.BetweenWaves() && !j.Spec.DryRun && time.Now().Before(nextWave)
+		if !pauses && !j.NeedsContinue() {
 			issueTickets(j, &tx)
 		}
 		if j.UnderWay() == 0 && j.Startable() == 0 {
@@ -149,11 +153,14 @@ func (x *run) loop(ctx context.Context) error {
 		if err != nil {
 			return err
 		}
-		if now, _ := x.Jobs.store.Get(jobKey(j.UUID)); now.Rev != x.job.rev { // canceled or adopted
+		if !x.keepUp() { // canceled or adopted
 			return nil
 		}
 		if j.State == inventory.JobRunning && x.outdated(j.UUID) != "" { // the next attempt cancels it
 			return nil
+		}
+		if isAbandoned(j, time.Now()) {
+			return x.abandon(ctx)
 		}
 	}
 }

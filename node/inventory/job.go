@@ -60,6 +60,8 @@ type JobSpec struct {
 	OnlySeen    bool `json:",omitzero"`  // nobody has stated ExpectInUse: it counts the instances that a client has seen; from cluster version 8 on
 
 	DefaultPace bool `json:",omitzero"` // its creator has set no pace, so its work decides
+
+	WaveCheck WaveCheck `json:",omitempty"` // from cluster version 8 on
 }
 
 // UpdatesFirmware reports whether the job has the verb JobFirmware in the API.
@@ -102,6 +104,10 @@ type Job struct {
 
 	AtTeardownLimit bool `json:",omitzero"` // a request has met the limit on teardowns, so no more nodes start
 
+	// These are set only with a WaveCheck.
+	Continued   int       `json:",omitzero"` // the newest wave that may start
+	WaveEndedAt time.Time `json:",omitzero"` // of the newest wave that another follows
+
 	Total       int
 	Started     int   // nodes start in order: those below this index have a JobItem
 	Running     []int // indexes of the started nodes that hold a place, in rising order
@@ -143,7 +149,7 @@ func (j *Job) BetweenWaves() bool {
 	return number > 1 && j.Started == begin
 }
 
-// Startable returns how many nodes may start now, apart from the pause between waves.
+// Startable returns how many nodes may start now, apart from the pause between waves and the wait for a continue.
 func (j *Job) Startable() int {
 	failing := j.TooManyFailures() || j.FirstFailed()
 	stopped := j.State != JobRunning || failing || j.AtTeardownLimit

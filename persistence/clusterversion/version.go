@@ -52,6 +52,9 @@ var BMCMACs = Feature{Name: "telling equal machines apart by their BMCs' MAC add
 // forgets it.
 var SelfOffs = Feature{Name: "noticing a machine that switches itself off", Needs: V8}
 
+// WaveChecks stores that a job's waves wait to be continued. A member of 0.9.0 would start them at once. A restore cancels such a job.
+var WaveChecks = Feature{Name: "a job that waits between its waves", Needs: V8}
+
 // SignOuts stamps sessions, and stores the stamps of ended ones. A member of 0.9.0 would accept those, and refuse stamped cookies.
 var SignOuts = Feature{Name: "ending a session's copies by signing out", Needs: V8}
 
@@ -83,7 +86,7 @@ var DeploymentURLs = Feature{Name: "ending the URL of a CD with its deployment",
 var LateCopies = Feature{Name: "waiting for a power command that may still land", Needs: V8}
 
 // features are those that need more than the Floor.
-var features = []Feature{BMCMACs, SelfOffs, SignOuts, UnstatedCount, BrokenUpdates, ErrorTimes, RenameTimes, KeyedRefusals, DeploymentURLs, LateCopies, KeptPasswords, PasswordDemands, SparedRepairs}
+var features = []Feature{BMCMACs, SelfOffs, WaveChecks, SignOuts, UnstatedCount, BrokenUpdates, ErrorTimes, RenameTimes, KeyedRefusals, DeploymentURLs, LateCopies, KeptPasswords, PasswordDemands, SparedRepairs}
 
 // Has reports whether a cluster of this version may use a feature.
 func (v Version) Has(f Feature) bool { return v >= f.Needs }

@@ -123,6 +123,18 @@ func TestEnrollThenStopABulkJob(t *testing.T) {
 	p.sees("main", "2 succeeded · 1 skipped")
 }
 
+func TestAWaitingJobIsContinuedOnItsPage(t *testing.T) {
+	s := newSite(t, 1).enroll(3, 1)
+	job := s.call("POST", "x/bulk", map[string]any{"selector": "r1n[1-3]", "verb": "maintenance", "target": "on", "wave_size": 2, "wave_check": "after"})
+	p := browse(t, fmt.Sprint(s.url(), "/ui/#job=", job["uuid"]))
+	p.click("Continue with wave 1")
+	p.sees("dialog", "r1n1, r1n2")
+	p.auditOnBoth("job-continue")
+	p.click("Continue")
+	p.sees("main", "wave 2 of 2 waits to be continued · 2 succeeded")
+	p.auditOnBoth("job-waiting")
+}
+
 // The page's pollers are off in a hidden tab, so only the watch can bring these changes.
 func TestCommitsReachEveryPageWithoutPolling(t *testing.T) {
 	s := newSite(t, 1).enroll(3, 1)

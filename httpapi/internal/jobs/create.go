@@ -95,7 +95,7 @@ func (w *work) newJob(args map[string]any) (*inventory.Job, error) {
 	if err := parseOptions(&w.spec, args); err != nil {
 		return nil, err
 	}
-	if err := w.requireBrokenUpdates(); err != nil {
+	if err := cmp.Or(w.requireBrokenUpdates(), w.requireWaveChecks()); err != nil {
 		return nil, err
 	}
 	setPace(&w.spec, args)

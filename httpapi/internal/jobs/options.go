@@ -14,6 +14,7 @@ import (
 	"ferrite/node"
 	"ferrite/node/inventory"
 	"ferrite/node/inventory/pace"
+	"ferrite/node/inventory/wire"
 )
 
 // Bounds of a job.
@@ -25,7 +26,7 @@ const (
 )
 
 // Options are the keys that a new job and a retry have in common.
-var Options = []string{"uuid", "concurrency", "wave_size", "interval", "max_failures", "timeout", "wait", "dry_run", "confirm_active", "expect_in_use"}
+var Options = []string{"uuid", "concurrency", "wave_size", "interval", "wave_check", "max_failures", "timeout", "wait", "dry_run", "confirm_active", "expect_in_use"}
 
 // parseOptions overwrites the options that are given.
 func parseOptions(spec *inventory.JobSpec, in map[string]any) error {
@@ -34,6 +35,7 @@ func parseOptions(spec *inventory.JobSpec, in map[string]any) error {
 		param.Int(in, "wave_size", 0, maxNodes, &spec.WaveSize),
 		param.Int(in, "max_failures", 0, maxNodes, &spec.MaxFailures),
 		param.Seconds(in, "interval", &spec.Interval),
+		parseWaveCheck(spec, in),
 		param.Seconds(in, "timeout", &spec.Timeout),
 		param.Bool(in, "wait", &spec.Wait),
 		param.Bool(in, "dry_run", &spec.DryRun),
@@ -42,6 +44,22 @@ func parseOptions(spec *inventory.JobSpec, in map[string]any) error {
 		return invalid("The interval is the pause between waves: wanted a wave_size with it.")
 	}
 	return err
+}
+
+// NoWaveCheck is the wave_check with which a retry drops that of its first job.
+const NoWaveCheck = "none"
+
+func parseWaveCheck(spec *inventory.JobSpec, in map[string]any) error {
+	switch v := in["wave_check"]; v {
+	case nil:
+	case NoWaveCheck:
+		spec.WaveCheck = ""
+	case string(inventory.CheckBefore), string(inventory.CheckAfter):
+		spec.WaveCheck = inventory.WaveCheck(node.Text(v))
+	default:
+		return invalid(`Invalid wave_check: wanted "before", "after" or "none", found %s`, wire.Shown(v))
+	}
+	return nil
 }
 
 // countInUse applies expect_in_use to the targets of a new job (J7). A retry without it keeps the machines that the first job counted.

@@ -16,6 +16,7 @@ import (
 	"ferrite/node"
 	"ferrite/node/inventory"
 	"ferrite/node/inventory/pace"
+	"ferrite/persistence/clusterversion"
 )
 
 // setPace settles the window of a job whose options have been read. DefaultPace says that it has inherited no pace from a first job.
@@ -98,7 +99,18 @@ func wavesOverlap(spec inventory.JobSpec, nodes int) bool {
 	if spec.WaveSize == 0 { // a narrow window is meant to keep machines up too, and has no pause
 		return restarts && cmp.Or(spec.Concurrency, pace.Usual) < min(nodes, pace.Usual)
 	}
-	return restarts && nodes > spec.WaveSize && spec.Interval == 0
+	waitsForSystems := spec.Interval > 0 || spec.WaveCheck == inventory.CheckAfter
+	return restarts && nodes > spec.WaveSize && !waitsForSystems
+}
+
+// requireWaveChecks refuses a job whose waves wait while a conductor may run it that would not.
+func (w work) requireWaveChecks() error {
+	if w.spec.WaveCheck == "" || w.s.Versions == nil {
+		return nil
+	}
+	ctx, cancel := w.c.Waiting(w.ctx)
+	defer cancel()
+	return w.s.Versions.Require(ctx, clusterversion.WaveChecks)
 }
 
 // checkWaves refuses overlapping waves that restart several machines in use. in is the request for the job. plan is called only if
@@ -130,5 +142,5 @@ func checkWaves(spec inventory.JobSpec, in map[string]any, nodes int, plan func(
 	}
 	return errcode.Mark(errcode.NoInterval, invalid("Nothing was started: the waves restart %d machines in use, and need an interval. "+
 		"A wave ends before its systems have booted, so all could be down together. "+
-		"Give the time that a machine needs to be back in service, %s.", restarted, advice))
+		"Give the time that a machine needs to be back in service, %s. A command that waits for them, --after, takes its place.", restarted, advice))
 }

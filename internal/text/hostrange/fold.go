@@ -18,11 +18,16 @@ type block struct {
 
 // Fold writes names as few ranges as it finds, in natural order (r2 before r10). Expanding the result gives the same set
 // of names, unless a name holds brackets, commas or blanks, which no host's does; an empty name is left out.
-func Fold(names []string) string {
+func Fold(names []string) string { return fold(names, cutName) }
+
+// FoldEnds is Fold for other programs. It folds only the number that ends a name, because Slurm takes no text after a bracket.
+func FoldEnds(names []string) string { return fold(names, cutEnd) }
+
+func fold(names []string, cut func(name string) block) string {
 	blocks := map[string][]block{} // by texts
 	var order []string
 	for _, name := range unique(names) {
-		b := cutName(name)
+		b := cut(name)
 		key := strings.Join(b.texts, "[") // in no name
 		if blocks[key] == nil {
 			order = append(order, key)
@@ -67,6 +72,14 @@ func cutName(name string) block {
 		i = end
 	}
 	b.texts = append(b.texts, name[text:])
+	return b
+}
+
+// cutEnd splits a name into text and the number at its end, if it has one.
+func cutEnd(name string) block {
+	text := strings.TrimRight(name, "0123456789")
+	b := cutName(name[len(text):])
+	b.texts[0] = text + b.texts[0]
 	return b
 }
 

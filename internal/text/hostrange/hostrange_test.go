@@ -151,3 +151,17 @@ func FuzzExpand(f *testing.F) {
 		same(t, got)
 	})
 }
+
+func TestFoldEndsWritesNoTextAfterABracket(t *testing.T) {
+	for names, want := range map[string]string{
+		"r[01-02]n[01-03,05]": "r01n[01-03,05],r02n[01-03,05]",
+		"r[1-2]n01":           "r1n01,r2n01",
+		"n[1-2].example.com":  "n1.example.com,n2.example.com",
+		"n[8-11],head,[1-2]":  "[1-2],head,n[8-11]",
+	} {
+		all, err := Expand(names, 100)
+		if got := FoldEnds(all); err != nil || got != want {
+			t.Errorf("%s: got %q, %v; want %q", names, got, err, want)
+		}
+	}
+}

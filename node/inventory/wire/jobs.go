@@ -4,6 +4,7 @@
 package wire
 
 import (
+	"cmp"
 	"time"
 
 	"ferrite/node/inventory"
@@ -19,6 +20,10 @@ type Job struct {
 	Waves  int                `json:"waves"`
 
 	NextWaveAt time.Time `json:"next_wave_at,omitzero"` // when the pause ends; zero = the job does not pause
+
+	WaveCheck    inventory.WaveCheck `json:"wave_check,omitempty"`
+	WaitingWave  int                 `json:"waiting_wave,omitempty"` // the wave that waits to be continued
+	WaitingUntil time.Time           `json:"waiting_until,omitzero"` // when the job is canceled unless it is continued
 
 	Selector    string  `json:"selector"`
 	Verb        string  `json:"verb"`
@@ -81,9 +86,12 @@ func ShowJob(j *inventory.Job) Job {
 	if j.Started > 0 {
 		out.Wave, _, _ = j.WaveOf(j.Started - 1)
 	}
-	out.Waves, _, _ = j.WaveOf(max(j.Total-1, 0))
-	if j.BetweenWaves() && j.Startable() > 0 && !s.DryRun { // its last change was the end of a wave, or a takeover
-		out.NextWaveAt = j.UpdatedAt.Add(s.Interval)
+	out.Waves, out.WaveCheck, out.WaitingWave = j.Waves(), s.WaveCheck, j.WaitingWave()
+	switch {
+	case out.WaitingWave > 0:
+		out.WaitingUntil = j.WaitsUntil()
+	case j.BetweenWaves() && j.Startable() > 0 && !s.DryRun: // without a check, its last change was the end of a wave, or a takeover
+		out.NextWaveAt = cmp.Or(j.WaveEndedAt, j.UpdatedAt).Add(s.Interval)
 	}
 	return out
 }

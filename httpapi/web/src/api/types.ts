@@ -174,6 +174,10 @@ export interface Job {
   /** The pause between waves, in seconds. */
   interval: number;
   next_wave_at?: string;
+  /** With it, each wave waits until it is continued. */
+  wave_check?: "before" | "after";
+  waiting_wave?: number;
+  waiting_until?: string;
   wait: boolean;
   dry_run: boolean;
   created_at: string;

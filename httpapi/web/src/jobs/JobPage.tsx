@@ -22,6 +22,7 @@ import { useAPI, useShown } from "../ui/hooks";
 import { Mark } from "../ui/Mark";
 import { Message } from "../ui/Message";
 import { JobProgress, jobStatus, jobTitle, paceOf, shownState } from "./JobProgress";
+import { WaitingWave } from "./WaitingWave";
 
 const STATES = ["all", "failed", "unconfirmed", "skipped", "running", "pending", "succeeded"];
 const LIMIT = 500;
@@ -42,6 +43,7 @@ function RetryForm({ job, nodes }: { job: Job; nodes: number }) {
   return (
     <Form submit="Retry" disabled={isStopped(forecast.plan)} onCancel={closeDialog} onSubmit={send}>
       <p>A new job repeats the request for the failed and skipped nodes{paceOf(job) && `, in ${paceOf(job)}`}.</p>
+      {job.wave_check && <p>Each wave waits until you continue it.</p>}
       {["firmware", "baseline"].includes(job.verb) && (
         <label class="inline error">
           <input type="checkbox" name="confirm_active" />
@@ -94,6 +96,7 @@ export function JobPage({ id }: { id: string }) {
           <div class="card flush">
             <JobProgress job={job} />
           </div>
+          <WaitingWave job={job} />
           {job.dry_run && <DryRunLosses job={job} />}
           <div class="buttons">
             <Choice label="Results" param="state" options={STATES} />

@@ -39,8 +39,11 @@ export function JobProgress({ job }: { job: Job }) {
   const outcomes = (["succeeded", "failed", "unconfirmed", "skipped"] as const).map(
     (state) => job.counts[state] && `${number(job.counts[state])} ${shownState(job, state)}`,
   );
+  const wave = job.waiting_wave
+    ? `wave ${job.waiting_wave} of ${job.waves} waits to be continued`
+    : job.waves > 1 && `wave ${job.wave} of ${job.waves}`;
   const details = [
-    isRunning(job) ? job.waves > 1 && `wave ${job.wave} of ${job.waves}` : dateTime(job.created_at),
+    isRunning(job) ? wave : dateTime(job.created_at),
     ...outcomes,
     paceOf(job),
     job.next_wave_at && `next wave at ${clock(job.next_wave_at)}`,

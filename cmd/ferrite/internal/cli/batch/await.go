@@ -14,6 +14,7 @@ import (
 	"golang.org/x/time/rate"
 
 	"ferrite/client"
+	"ferrite/internal/errcode"
 	"ferrite/internal/sched/ctxtime"
 	"ferrite/node/inventory/pace"
 )
@@ -114,6 +115,17 @@ func (m *Runner) Await(ctx context.Context, name, state string, wait func(contex
 		if !mayOutlast(ctx, err, f.seenAt) {
 			return state, err
 		}
+	}
+}
+
+// AwaitUnlocked waits for the end of an operation that leads to no state.
+func AwaitUnlocked(ctx context.Context, api *client.Client, name string) error {
+	for {
+		n, err := api.GetNode(ctx, name)
+		if err != nil || n.Reservation == "" {
+			return errcode.Mark(errcode.Unconfirmed, err)
+		}
+		ctxtime.Sleep(ctx, outagePause)
 	}
 }
 

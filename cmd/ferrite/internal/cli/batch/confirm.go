@@ -76,6 +76,7 @@ func (j *jobFlags) plan(ctx context.Context, names []string) (*client.Plan, erro
 	q.ConfirmActive = j.confirmActive
 	q.DryRun, q.ExpectInUse = j.dryRun, j.expected.stated
 	q.Concurrency, q.WaveSize, q.Interval = j.fanout, j.waveSize, j.interval.Seconds()
+	q.WaveCheck = j.waveCheck()
 	var reviewed *client.Plan
 	if q.Selector = j.review; q.Selector != "" {
 		reviewed, _ = j.api.Plan(ctx, q) // the second request reports an error

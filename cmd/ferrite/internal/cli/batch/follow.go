@@ -7,6 +7,7 @@ import (
 	"cmp"
 	"context"
 	"errors"
+	"fmt"
 	"time"
 
 	"ferrite/client"
@@ -20,23 +21,34 @@ const upToDate = "already up to date"
 // heldUp is the reason of the nodes that were left because all places were taken by nodes that need a person.
 const heldUp = "not asked: the nodes before it need a person"
 
-// waitJob waits for the end of a job. It cancels the job if ctx ends, or if all its running nodes need a person, and returns those.
-func (m *Runner) waitJob(ctx context.Context, id string, meter *Meter) (_ *client.Job, held map[string]error, _ error) {
+// waitJob waits for the end of a job. It cancels the job if ctx ends, if a hook fails, or if all its running nodes need a person,
+// and returns those.
+func (m *Runner) waitJob(ctx context.Context, id string, meter *Meter) (job *client.Job, held map[string]error, err error) {
 	api := m.job.api
+	defer func() {
+		if err == nil && m.RunsHooks() && job.Counts.Failed+job.Counts.Skipped > 0 {
+			m.job.wayOn = fmt.Sprintf(`run "ferrite job retry %s" with the same --before and --after`, id)
+		}
+	}()
 	waiting, stop := context.WithCancel(ctx)
 	defer stop()
 	var steps round
 	seenAt := time.Now()
 	progress := func(job *client.Job) {
-		seenAt = time.Now()
 		meter.ShowJob(job)
+		if m.RunsHooks() && !job.DryRun && waiting.Err() == nil {
+			if m.job.failure = m.tendJob(waiting, job, meter); m.job.failure != nil {
+				stop()
+			}
+		}
+		seenAt = time.Now()
 		hasSteps := m.Wait && m.Steps != nil && !m.job.dryRun
 		if hasSteps && m.readSome(waiting, job, &steps) && m.endsAtHold() {
 			held = steps.held
 			stop()
 		}
 	}
-	job, err := api.WaitJob(waiting, id, progress)
+	job, err = api.WaitJob(waiting, id, progress)
 	for mayOutlast(waiting, err, seenAt) {
 		job, err = api.WaitJob(waiting, id, progress)
 	}
@@ -72,6 +84,8 @@ func (m *Runner) followJob(ctx context.Context, id string, names []string, resul
 			results.skip("renamed or no longer selected when the job was created", name)
 		case n.State == "skipped" && interrupted:
 			results.skip(neverAsked, name)
+		case n.State == "skipped" && m.job.failure != nil:
+			results.skip(byHook, name)
 		case n.State == "skipped" && held != nil:
 			results.skip(heldUp, name)
 		case n.State == "skipped":

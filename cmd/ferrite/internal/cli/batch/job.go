@@ -86,11 +86,13 @@ func (m *Runner) checkJob() error {
 	if s, err := selector.Parse(j.selector); err == nil { // Nodes reports an error
 		j.fieldTerms = strings.TrimSpace(s.FieldTerms() + " " + j.ownTerms)
 	}
-	m.Wait, j.required = m.Wait || m.watch || paced, paced || j.dryRun || j.detach
+	m.Wait, j.required = m.Wait || m.watch || paced || j.HasHooks(), paced || j.dryRun || j.detach
 	j.required = j.required || j.expected.stated != nil
 	switch {
 	case j.interval > 0 && j.waveSize == 0:
 		return cmdutil.Usagef("--interval is the pause between waves: wanted --wave-size with it")
+	case j.detach && j.HasHooks():
+		return cmdutil.Usagef("--detach does not go with --before or --after, which this command runs itself: start it in tmux or screen")
 	case j.expected.stated != nil && m.watch:
 		return cmdutil.Usagef("--watch does not go with --expect-in-use, which only a job can check")
 	case j.required && m.watch:

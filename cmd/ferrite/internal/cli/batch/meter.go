@@ -77,10 +77,15 @@ type Meter struct {
 
 // NewMeter begins to show the progress of some nodes. Steps may be nil. output is the command's format.
 func NewMeter(c *cobra.Command, what string, total int, steps *Steps, output string) *Meter {
+	return newMeter(c, what, total, steps, output, true)
+}
+
+func newMeter(c *cobra.Command, what string, total int, steps *Steps, output string, ownsTerminal bool) *Meter {
 	log := c.ErrOrStderr()
 	m := &Meter{above: log, notes: io.Discard, what: what, counts: counts{total: total}, began: time.Now()}
+	mayDraw := ownsTerminal && ui.IsTerminal(log)
 	switch {
-	case !ui.IsTerminal(log):
+	case !mayDraw:
 	case total > 1:
 		m.draw(steps)
 	case steps == nil:
@@ -93,14 +98,14 @@ func NewMeter(c *cobra.Command, what string, total int, steps *Steps, output str
 	stop, ended := make(chan struct{}), make(chan struct{})
 	go func() {
 		defer close(ended)
-		m.tell(stop, !ui.IsTerminal(log))
+		m.tell(stop, !mayDraw)
 	}()
 	m.stops = append(m.stops, func() { close(stop) }, func() { <-ended })
 	return m
 }
 
 func (m *Runner) newMeter(c *cobra.Command, what string, total int) *Meter {
-	meter := NewMeter(c, what, total, m.Steps, m.Output)
+	meter := newMeter(c, what, total, m.Steps, m.Output, !m.RunsHooks()) // a bar would overwrite what hooks print
 	meter.change(func(c *counts) { c.waveSize, c.interval = m.job.waveSize, m.job.interval })
 	return meter
 }

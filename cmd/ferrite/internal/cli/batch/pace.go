@@ -32,6 +32,7 @@ type Pace struct {
 	waveSize, maxFailures int
 	interval              time.Duration
 	confirmActive         bool
+	hooks
 }
 
 // Bind adds the flags.
@@ -40,6 +41,7 @@ func (p *Pace) Bind(c *cobra.Command) {
 	f := c.Flags()
 	f.IntVar(&p.waveSize, "wave-size", 0, "finish this many nodes before the next ones start")
 	f.DurationVar(&p.interval, "interval", 0, "pause between waves; needed if they restart machines in use")
+	p.bind(f)
 	f.IntVar(&p.maxFailures, "max-failures", -1, "start no more nodes once more than this many have failed")
 	f.Lookup("max-failures").DefValue = "0" // keeps the marker for "not given" out of the help
 }
@@ -61,6 +63,9 @@ func (p *Pace) Options() client.JobOptions {
 	o := client.JobOptions{UUID: uuid.NewString(), WaveSize: p.waveSize, Interval: p.interval.Seconds(), ConfirmActive: p.confirmActive}
 	if p.limitsFailures() {
 		o.MaxFailures = &p.maxFailures
+	}
+	if p.HasHooks() {
+		o.WaveCheck, o.Wait = p.waveCheck(), new(true)
 	}
 	return o
 }
@@ -96,7 +101,10 @@ func (m *Runner) concurrency() int {
 }
 
 // Paces reports whether one of the flags of BindPace, other than --select, was given.
-func (m *Runner) Paces() bool { return m.job.isSet() || m.job.dryRun }
+func (m *Runner) Paces() bool { return m.job.isSet() || m.job.dryRun || m.job.HasHooks() }
+
+// RunsHooks reports whether the site's commands run around the waves.
+func (m *Runner) RunsHooks() bool { return m.job.HasHooks() && !m.job.dryRun }
 
 // tooManyFailures is the reason of the nodes that were left when --max-failures was exceeded.
 const tooManyFailures = "not asked: more nodes had failed than --max-failures allows"
@@ -109,6 +117,8 @@ func (m *Runner) stopReason(ctx context.Context, results *outcomes) string {
 	switch j := &m.job; {
 	case ctx.Err() != nil:
 		return neverAsked
+	case j.failure != nil:
+		return byHook
 	case m.stopped.Load() != nil:
 		return *m.stopped.Load()
 	case j.limitsFailures() && !j.dryRun && results.failures() > j.maxFailures:
@@ -119,7 +129,7 @@ func (m *Runner) stopReason(ctx context.Context, results *outcomes) string {
 }
 
 // inWaves does in this process what a job does in the cluster. send handles the nodes of one wave.
-func (m *Runner) inWaves(ctx context.Context, names []string, results *outcomes, notes io.Writer, send func(wave []string)) {
+func (m *Runner) inWaves(ctx context.Context, names []string, results *outcomes, meter *Meter, send func(wave []string)) {
 	size := len(names)
 	if m.job.waveSize > 0 && !m.job.dryRun {
 		size = m.job.waveSize
@@ -130,13 +140,25 @@ func (m *Runner) inWaves(ctx context.Context, names []string, results *outcomes,
 		}
 		if reason := m.stopReason(ctx, results); reason != "" {
 			results.skip(reason, names[start:]...)
+			if m.RunsHooks() {
+				m.job.wayOn = repeatCommand
+			}
 			return
 		}
 		wave := names[start:min(start+size, len(names))]
-		if size < len(names) && m.Output == "table" {
-			fmt.Fprintf(notes, "wave %d of %d: %s\n", start/size+1, (len(names)+size-1)/size, ui.Plain(hostrange.Fold(wave)))
+		sayWave(meter.notes, start/size+1, (len(names)+size-1)/size, wave)
+		if wave = m.stillSelected(ctx, wave, results); m.RunsHooks() {
+			m.job.failure = m.betweenHooks(ctx, wave, results, meter, send)
+		} else {
+			send(wave)
 		}
-		send(m.stillSelected(ctx, wave, results))
+	}
+}
+
+// sayWave announces a wave, unless it is the only one.
+func sayWave(notes io.Writer, wave, waves int, names []string) {
+	if waves > 1 {
+		fmt.Fprintf(notes, "wave %d of %d: %s\n", wave, waves, ui.Plain(hostrange.Fold(names)))
 	}
 }
 

@@ -132,10 +132,10 @@ func (m *Runner) Run(c *cobra.Command, what string, names []string, do func(ctx 
 	switch {
 	case m.watch:
 		m.states.begin(above)
-	case m.Wait && m.Steps != nil && m.Output == "table" && (len(names) == 1 || !ui.IsTerminal(c.ErrOrStderr())): // they are not drawn
+	case m.Wait && m.Steps != nil && m.Output == "table" && meter.bar == nil: // they are not drawn
 		m.Steps.Begin(above)
 	}
-	if m.Wait && !m.watch && !ui.IsTerminal(c.ErrOrStderr()) && m.Output == "table" {
+	if isSilent := !m.watch && !m.RunsHooks() && !ui.IsTerminal(c.ErrOrStderr()); isSilent && m.Wait && m.Output == "table" {
 		quiet = ui.SayWaiting(above, ui.QuietWait, what+" of "+prose.Count(len(names), "node"))
 	}
 	results := newOutcomes()
@@ -146,8 +146,8 @@ func (m *Runner) Run(c *cobra.Command, what string, names []string, do func(ctx 
 			stop = results.sayPending(above, 5*ui.QuietWait, names)
 		}
 		send := func(wave []string) { m.directly(c.Context(), wave, results, meter, do) }
-		m.inWaves(c.Context(), slices.DeleteFunc(slices.Clone(names), func(name string) bool { return !m.First[name] }), results, above, send)
-		m.inWaves(c.Context(), slices.DeleteFunc(slices.Clone(names), func(name string) bool { return m.First[name] }), results, above, send)
+		m.inWaves(c.Context(), slices.DeleteFunc(slices.Clone(names), func(name string) bool { return !m.First[name] }), results, meter, send)
+		m.inWaves(c.Context(), slices.DeleteFunc(slices.Clone(names), func(name string) bool { return m.First[name] }), results, meter, send)
 		stop()
 	}
 	if m.Steps != nil {
@@ -156,13 +156,13 @@ func (m *Runner) Run(c *cobra.Command, what string, names []string, do func(ctx 
 	quiet()
 	meter.Finish()
 	if err != nil || m.job.detach {
-		return err
+		return m.job.Explain(err)
 	}
 	accepted := results.failures() < len(names) && !m.job.dryRun
 	if m.Revise != nil && accepted {
 		results.revise(m.job.end, m.Revise(c.Context()))
 	}
-	return m.report(c, what, names, results)
+	return m.job.Explain(m.report(c, what, names, results))
 }
 
 // saysPending reports whether slow nodes are named. Steps, changes and waves show that by themselves.

@@ -53,7 +53,7 @@ type consoleAction struct {
 	run     func(*consoleCommand, *cobra.Command, []string) error
 }
 
-const changeOptions = "select output timeout fanout yes wave-size interval max-failures dry-run"
+const changeOptions = "select output timeout fanout yes wave-size interval before after max-failures dry-run"
 
 var (
 	connectAction  = consoleAction{"a connection", "read-only steal escape linger raw", true, (*consoleCommand).connect}

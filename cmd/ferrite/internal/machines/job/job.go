@@ -4,6 +4,7 @@
 package job
 
 import (
+	"context"
 	"fmt"
 
 	"github.com/spf13/cobra"
@@ -25,14 +26,14 @@ type jobCommand struct {
 // New returns the command "ferrite job".
 func New(env *cmdutil.Env) *cobra.Command {
 	j := &jobCommand{access: env.API()}
-	c := cmdutil.Group("job", "See, cancel and retry bulk jobs",
-		`See, cancel and retry bulk jobs.
+	c := cmdutil.Group("job", "See, continue, cancel and retry bulk jobs",
+		`See, continue, cancel and retry bulk jobs.
 
 A job sends one request to many nodes. It runs in the cluster and survives the loss of a conductor. "ferrite node power",
 "provision" and "maintenance" start jobs, and so does POST /v1/x/bulk.`+cmdutil.EnvironmentHelp,
 		"  job=$(ferrite node power reboot 'r07n[01-20]' --wave-size 5 --interval 5m --detach)\n"+
 			"  ferrite job show $job --wait",
-		j.newList(), j.newShow(), j.newCancel(), j.newRetry())
+		j.newList(), j.newShow(), j.newContinue(), j.newCancel(), j.newRetry())
 	j.access.Bind(c.PersistentFlags())
 	return c
 }
@@ -105,7 +106,8 @@ func (j *jobCommand) newRetry() *cobra.Command {
 	c := &cobra.Command{
 		Use: "retry JOB", Short: "Start a new job for the failed and skipped nodes", Args: oneJob,
 		Long: `Start a new job for the failed and skipped nodes of a finished job, at the same pace unless flags change it.
-Unconfirmed nodes are left out, because their operation may have run. A retry erases and stops what the first job would have.` + consent.Help,
+Unconfirmed nodes are left out, because their operation may have run. A retry erases and stops what the first job would have.
+No job stores --before and --after. Give them again, or else each wave waits for "ferrite job continue".` + consent.Help,
 		Example: "  ferrite job retry $job --max-failures 3 --wait",
 	}
 	pace.Bind(c)
@@ -124,18 +126,35 @@ Unconfirmed nodes are left out, because their operation may have run. A retry er
 		if err != nil {
 			return err
 		}
-		return j.show(c, api, job)
+		if id := job.UUID; pace.HasHooks() {
+			if job, err = pace.FollowWithHooks(c, api, job, jobAction(job), j.output); err != nil {
+				return pace.Explain(stoppedWaiting(id, err))
+			}
+			c.SetContext(context.WithoutCancel(c.Context())) // the results follow an interrupt too
+			j.wait = true
+		}
+		return pace.Explain(j.show(c, api, job))
 	})
 }
 
 // show prints a job with its nodes, with --wait after its end.
 func (j *jobCommand) show(c *cobra.Command, api *client.Client, job *client.Job) (err error) {
-	if id := job.UUID; j.wait {
+	if job.WaitingWave > 0 && j.output == "table" {
+		advice, err := waitingAdvice(c.Context(), api, job)
+		if err != nil {
+			return err
+		}
+		if j.wait {
+			fmt.Fprint(c.ErrOrStderr(), advice)
+		} else {
+			defer fmt.Fprint(c.OutOrStdout(), "\n", advice)
+		}
+	}
+	if id := job.UUID; j.wait && !job.Finished() {
 		meter := batch.NewMeter(c, jobAction(job), job.Counts.Total, nil, j.output)
 		job, err = api.WaitJob(c.Context(), id, meter.ShowJob)
 		if meter.Finish(); err != nil {
-			return errcode.Mark(errcode.Unconfirmed,
-				fmt.Errorf("stopped waiting for job %s, which continues: %w", id, err))
+			return stoppedWaiting(id, err)
 		}
 	}
 	var nodes []*client.JobNode
@@ -152,6 +171,10 @@ func (j *jobCommand) show(c *cobra.Command, api *client.Client, job *client.Job)
 		return err
 	}
 	return fmt.Errorf("job %s: %s did not succeed", job.State, batch.Share(job.Counts.Total-job.Counts.Succeeded, job.Counts.Total))
+}
+
+func stoppedWaiting(id string, err error) error {
+	return errcode.Mark(errcode.Unconfirmed, fmt.Errorf("stopped waiting for job %s, which continues: %w", id, err))
 }
 
 func oneJob(c *cobra.Command, args []string) error {

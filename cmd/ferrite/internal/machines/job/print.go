@@ -39,6 +39,14 @@ func shownState(j *client.Job, state string) string {
 	return state
 }
 
+// jobState is the word for the state of a job.
+func jobState(j *client.Job) string {
+	if j.WaitingWave > 0 {
+		return fmt.Sprintf("%s (wave %d waits)", j.State, j.WaitingWave)
+	}
+	return shownState(j, j.State)
+}
+
 func printJobs(out io.Writer, jobs []*client.Job, form string) error {
 	if form != "table" {
 		return ui.Print(out, append([]*client.Job{}, jobs...), form)
@@ -46,7 +54,7 @@ func printJobs(out io.Writer, jobs []*client.Job, form string) error {
 	w := ui.NewTable("UUID", "Created", "User", "Action", "State", "Nodes", "Succeeded", "Failed")
 	for _, j := range jobs {
 		w.Add(j.UUID, j.CreatedAt.Format(time.RFC3339), ui.Plain(cmp.Or(j.User, "-")), jobAction(j),
-			shownState(j, j.State), j.Counts.Total, j.Counts.Succeeded, j.Counts.Failed)
+			jobState(j), j.Counts.Total, j.Counts.Succeeded, j.Counts.Failed)
 	}
 	return w.Print(out)
 }
@@ -70,7 +78,7 @@ func printJob(out io.Writer, j *client.Job, nodes []*client.JobNode, form string
 		{"job", j.UUID},
 		{"action", jobAction(j)},
 		{"selector", j.Selector},
-		{"state", shownState(j, j.State)},
+		{"state", jobState(j)},
 		{"reason", j.Reason},
 		{"pace", jobPace(j)},
 		{"created", j.CreatedAt.Format(time.RFC3339)},
@@ -98,6 +106,9 @@ func jobPace(j *client.Job) string {
 	pace := fmt.Sprintf("a window of %s", prose.Count(j.Concurrency, "node"))
 	if j.WaveSize > 0 {
 		pace = fmt.Sprintf("wave %d of %d, %s each, %gs apart", j.Wave, j.Waves, prose.Count(j.WaveSize, "node"), j.Interval)
+	}
+	if j.WaveCheck != "" {
+		pace += ", each waits to be continued"
 	}
 	if !j.NextWaveAt.IsZero() {
 		pace += ", the next at " + j.NextWaveAt.Format(time.RFC3339)

@@ -69,7 +69,11 @@ The command returns when the conductor has accepted the requests. A failure show
 				return err
 			}
 			return m.Run(c, "bmc-reset "+verb, names, func(ctx context.Context, name string) (string, error) {
-				return "accepted", cmdutil.Explain(api.ResetBMC(ctx, name, verb == "cold"), a)
+				err := api.ResetBMC(ctx, name, verb == "cold")
+				if err == nil && m.RunsHooks() {
+					err = batch.AwaitUnlocked(ctx, api, name)
+				}
+				return "accepted", cmdutil.Explain(err, a)
 			})
 		}),
 	}

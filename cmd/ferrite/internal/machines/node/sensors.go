@@ -125,7 +125,7 @@ func newEvents(a *cmdutil.API) *cobra.Command {
 			case limit < 0:
 				return cmdutil.Usagef("--limit is %d: wanted 1 or more", limit)
 			case !erase && m.Paces():
-				return cmdutil.Usagef("--wave-size, --max-failures and --dry-run go with --clear only")
+				return cmdutil.Usagef("--wave-size, --before, --after, --max-failures and --dry-run go with --clear only")
 			case erase:
 				m.Question, m.OnlyIfTyped = fmt.Sprintf("Erase the BMC's event log of %s: %s?", prose.Count(len(names), "node"), ui.Plain(hostrange.Fold(names))), true
 				return m.Run(c, "clear events", names, func(ctx context.Context, name string) (string, error) {
