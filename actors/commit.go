@@ -41,6 +41,7 @@ func (a *nodeActor) submit(c actor.Context, p *pending) {
 	a.recordLearned(&tx, p.o)
 	a.recordHardware(&tx, p)
 	a.recordTimeline(&tx, p)
+	a.recordErasure(&tx, p)
 	redeem(&tx, p.c)
 	if p.c != nil {
 		persistence.AddReceipt(&tx, p.c.meta.Receipt)

@@ -41,6 +41,7 @@ func (f viewpoint) facts(n *node.Node, m node.Msg) node.Facts {
 	x.SparesRepairs = f.has(clusterversion.SparedRepairs)
 	x.TimesRenames = f.has(clusterversion.RenameTimes)
 	x.TimesErrors = f.has(clusterversion.ErrorTimes)
+	x.RecordsErasures = f.has(clusterversion.Erasures)
 	x.KeepsPasswords = f.has(clusterversion.KeptPasswords)
 	x.NotesDemands = f.has(clusterversion.PasswordDemands)
 	if x.Shared == "" {

@@ -67,6 +67,8 @@ type Deployment struct {
 	MAC      string `json:"mac,omitempty"` // of the port that gets IP, if there are several
 	DryRun   bool   `json:"dry_run,omitempty"`
 
+	Lessee string `json:"lessee,omitempty"` // the project that leases the node until the instance ends; Rebuild takes none
+
 	OtherReader bool `json:"other_reader,omitempty"` // UserData is not for cloud-init, Ignition or Talos, and is passed on unchecked
 
 	Configdrive any `json:"configdrive,omitempty"` // the whole drive, as in a provision request: a URL, a packed image or an object

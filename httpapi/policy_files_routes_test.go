@@ -45,7 +45,7 @@ func reserving(actions string) func(*httpapi.Config) {
 var closedBy = map[string][]string{
 	"node:list_all": {
 		"GET fleet", "GET fields", "GET watch", "GET firmware", "GET firmware/incomparable", "GET uncleanable", "GET summary",
-		"GET doubt", "GET teardown-limit", "POST plan", "GET bulk", "POST bulk", "GET bulk/{job}", "GET bulk/{job}/nodes",
+		"GET erasures", "GET doubt", "GET teardown-limit", "POST plan", "GET bulk", "POST bulk", "GET bulk/{job}", "GET bulk/{job}/nodes",
 		"GET bulk/{job}/plan", "POST bulk/{job}/cancel", "POST bulk/{job}/continue", "POST bulk/{job}/retry", "GET prometheus/targets",
 	},
 	"node:get:filter_threshold node:get:driver_info": {
@@ -145,6 +145,7 @@ func (c *cloud) fillRecords() {
 		n.DriverInternalInfo = map[string]any{"note": "inner-note"}
 	})
 
+	c.put(persistence.KindErasure, sharedID+"/0001", &node.Erasure{NodeUUID: sharedID, User: "long-ago"})
 	c.put(persistence.KindHistory, sharedID+"/0001", &node.Entry{UUID: sharedID, Node: sharedID, Event: "long-ago"})
 	c.put(persistence.KindFirmware, sharedID, &inventory.Firmware{
 		UUID: sharedID, Components: []inventory.FirmwareComponent{{Component: "bios", CurrentVersion: "7.7.7"}},

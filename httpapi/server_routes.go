@@ -71,7 +71,7 @@ func (s *Server) routes() []route {
 		bmcRoutes(), vifRecordRoutes(), releaseRoutes(), timelineRoutes(), consoleRoutes(), ramdiskLogRoutes(), jobRoutes(), planRoutes(), uncleanableRoutes(), enrollRoutes(), fleetRoutes(), summaryRoutes(),
 		notificationRoutes(), clusterRoutes(), joinRoutes(), backupRoutes(), compactRoutes(), doubtRoutes(), teardownRoutes(), keyRoutes(),
 		sessionRoutes(), tokenRoutes(), companyRoutes(), peopleRoutes(), explainRoutes(), deployRoutes(), baselineRoutes(), problemRoutes(), obstacleRoutes(),
-		adviceRoutes(), targetRoutes(),
+		adviceRoutes(), targetRoutes(), erasureRoutes(),
 		userFileRoutes(), policyRoutes(),
 	)
 	if s.cfg.Resources != nil {

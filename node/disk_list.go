@@ -79,6 +79,11 @@ type DiskReport struct {
 
 	Work    DiskWork // what the step has done to them; 0 = nothing
 	Written string   // WritesRootDisk: the device; "" = not known
+
+	// Erased has the devices that an erasure's own result names, each with the method if it gives one; nil = it has no such list.
+	Erased map[string]string
+	// MayKeepData says that the settings let the erasure succeed without overwriting anything.
+	MayKeepData bool
 }
 
 // NoRootDiskError is the refusal of an image, because each disk that could take it may hold data (D3).

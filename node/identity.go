@@ -89,6 +89,8 @@ type KnownMachine struct {
 	Taken *TakenDisk `json:",omitzero"`
 
 	HadTenant bool `json:",omitzero"` // an instance has left, and no agent has listed the disks yet (D3)
+
+	Erasure *ErasureNotes `json:",omitzero"` // D6: nil = there is nothing to note; from cluster version 8 on
 }
 
 // Standing says how a node has come by a board on which no agent has run since; "" = it has no such board.

@@ -130,6 +130,7 @@ type (
 		RescuePassword string
 		DisableRamdisk bool
 		Project        string `json:",omitempty"` // of the caller's token, for automatic_lessee_source; "" = it has none
+		Lessee         string `json:",omitempty"` // a deployment leases the node to it for the life of the instance
 
 		Images   map[string]Image `json:",omitempty"` // from Glance, by the keys that name them; the API has checked the sender's access
 		Resolved *ResolvedImage   `json:",omitempty"` // what the API has found at image_source for a deployment

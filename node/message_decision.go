@@ -21,6 +21,7 @@ type Decision struct {
 	Evidence string    // what the machine has shown that raises doubt about the whole log (L6); "" = nothing
 	Findings *Findings // accepted findings, whose records belong in the same entry; nil = none
 	VIF      *VIFEdit  // a change of a port or port group that belongs in the same entry; nil = none
+	Erasure  *Erasure  // the record of an erasure that ends, which belongs in the same entry; nil = none
 	Reply    any       // for the requester, once committed
 	Wait     bool      // the requester waits for the outcome (Done) of the operation instead of the commit
 

@@ -102,6 +102,7 @@ type Facts struct {
 	SparesRepairs     bool            // the cluster's version allows Intent.LeavesOff
 	TimesRenames      bool            // the cluster's version allows RenamedAt
 	TimesErrors       bool            // the cluster's version allows ErrorSince
+	RecordsErasures   bool            // the cluster's version allows ErasureNotes and the records of erasures
 	ChangesPasswords  bool            // SetBMCPassword: the driver can
 	AtSameHost        *Node           // SetBMCPassword: another node whose BMC is at the same host; nil = there is none
 	VerifySteps       []StepSpec      // run at the end of manage from enroll

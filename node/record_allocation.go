@@ -30,6 +30,9 @@ func Free(n *Node) bool {
 // is being adopted, true says that the lessee is such a one.
 const AutomaticLessee = "automatic_lessee"
 
+// MaxProjectBytes is the longest lessee that the API accepts.
+const MaxProjectBytes = 255
+
 // A job may give an available node a manual cleaning, for firmware or settings. The node leaves that state in the commit that starts
 // the flow, and returns in the one that ends it. It is never at rest in between, so nothing can take or use it, and its disks need no
 // erasing. A flow that fails, or whose record is in doubt, forgets the way back: the node then needs a provide, like any other (F3).

@@ -36,6 +36,7 @@ const (
 	KindBIOS       Kind = 16 // Value *inventory.BIOS, ID = UUID of the node
 	KindInventory  Kind = 17 // Value *inventory.Hardware, ID = UUID of the node
 	KindFirmware   Kind = 20 // Value *inventory.Firmware, ID = UUID of the node
+	KindErasure    Kind = 21 // Value *node.Erasure, ID = node UUID + "/" + sortable time + "-" + UUID
 )
 
 // Kinds of record of bulk jobs, timelines and idempotency keys.
@@ -77,6 +78,7 @@ var kinds = map[Kind]Info{
 	KindJobTargets: {Name: "jobtargets", Value: reflect.TypeFor[*inventory.JobTargets](), OnDisk: true},
 	KindJobItem:    {Name: "jobitem", Value: reflect.TypeFor[*inventory.JobItem](), OnDisk: true},
 	KindTimeline:   {Name: "timeline", Value: reflect.TypeFor[*inventory.TimelineRecord](), OnDisk: true},
+	KindErasure:    {Name: "erasure", Value: reflect.TypeFor[*node.Erasure](), OnDisk: true},
 	KindReceipt:    onDisk(resource(inventory.ReceiptRules, nil)),
 	KindChassis:    resource(inventory.ChassisRules, nil),
 	KindTemplate:   resource(inventory.DeployTemplateRules, nil),

@@ -123,6 +123,8 @@ type Store interface {
 	NodesWithVIF(id string) []string
 	// Scan walks records of a kind whose ID has the prefix, in ID order.
 	Scan(k Kind, prefix string, fn func(Record) bool)
+	// ScanFrom is Scan for a kind that is kept on disk only. It begins at the first ID that is not less than from.
+	ScanFrom(k Kind, prefix, from string, fn func(Record) bool)
 	// Len counts the records of a kind without reading them.
 	Len(k Kind) int
 

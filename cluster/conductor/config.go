@@ -38,6 +38,7 @@ import (
 	"ferrite/internal/text/prose"
 	"ferrite/node"
 	"ferrite/notify/nova"
+	"ferrite/persistence/erasures"
 	"ferrite/persistence/state"
 )
 
@@ -56,6 +57,7 @@ type Config struct {
 	actors.Settings  // power sync and operations; SubnetTopic follows from Topics
 	state.Bounds     // outbox and disk
 	History          actors.HistoryLimit
+	Erasures         erasures.Limits
 	JobRetention     time.Duration `setting:"bulk_job_retention"`
 	MaxDowntime      time.Duration `setting:"max_downtime"`
 	MaxTeardowns     int           `setting:"max_teardowns_per_hour"`

@@ -33,6 +33,7 @@ import (
 	"ferrite/node/inventory/selector"
 	"ferrite/notify"
 	"ferrite/persistence"
+	"ferrite/persistence/erasures"
 	"ferrite/persistence/raftstore"
 )
 
@@ -142,6 +143,7 @@ func (c *Conductor) serve(ctx context.Context, keeper *doubt.Keeper) error {
 	c.serving.Store(c)
 	c.spawn("API tokens", c.front.Load().KeepTokens)
 	c.spawn("idempotency keys", c.leading(c.front.Load().ExpireReceipts))
+	c.spawn("erasures", c.leading(erasures.Keeper{Store: c.store, Limits: c.cfg.Erasures, Logger: c.log}.Run))
 	c.spawn("policy digest", c.announcePolicy)
 	c.spawn("persons", c.front.Load().KeepPeople)
 	c.spawn("user files", c.front.Load().ReportUserFiles)

@@ -22,6 +22,7 @@ import (
 var changesNoTarget = map[string]bool{
 	"node list": true, "node show": true, "node inventory": true, "node firmware": true, "node sensors": true, "node timeline": true, "node trait list": true,
 	"node problems": true, "node problems acknowledge": true, "node problems unacknowledge": true, "node problems close": true,
+	"node erasures":     true,
 	"cluster owners":    true,
 	"allocation create": true, // it reserves only one of them
 }

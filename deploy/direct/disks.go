@@ -91,9 +91,11 @@ func (r *runner) diskReport(n *node.Node, present listing) *node.DiskReport {
 }
 
 // erased reports the disks that a successful erasure has seen (D5).
-func (r *runner) erased(ctx context.Context, a *agent.Agent, n *node.Node) *node.Learned {
+func (r *runner) erased(ctx context.Context, a *agent.Agent, n *node.Node, c agent.Command) *node.Learned {
 	report := r.diskReport(n, lastListing(ctx, a))
 	report.Work = node.ErasesDisks
+	report.Erased = erasedDevices(c.Result)
+	report.MayKeepData = c.Step.Interface+"."+c.Step.Name == node.FullErasureStep && r.cfg.Erasure.mayKeepData()
 	return &node.Learned{Disks: report}
 }
 

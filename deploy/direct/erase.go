@@ -3,6 +3,13 @@
 
 package direct
 
+import (
+	"encoding/json"
+	"strings"
+
+	"ferrite/node"
+)
+
 // Erasure says how the agent's erase steps treat disks. The zero value stands for Ironic's defaults.
 type Erasure struct {
 	RandomPasses    int  `setting:"deploy.shred_random_overwrite_iterations"`
@@ -32,4 +39,26 @@ func (e Erasure) internalInfo() map[string]any {
 		"agent_erase_skip_read_only":            e.SkipReadOnly,
 		"disk_erasure_concurrency":              e.Concurrency,
 	}
+}
+
+// mayKeepData reports whether the overwrite of a disk without a secure erase writes nothing.
+func (e Erasure) mayKeepData() bool { return e != (Erasure{}) && e.RandomPasses == 0 && !e.FinalZeros }
+
+// erasedDevices reads the result of an erasing step. The stock erase_devices maps each device that it has handled to null, whichever
+// way it has taken, and a site's hardware manager may give a text instead. Any other result names no devices, and gives nil.
+func erasedDevices(result json.RawMessage) map[string]string {
+	var devices map[string]any
+	if json.Unmarshal(result, &devices) != nil || devices == nil {
+		return nil
+	}
+	methods := map[string]string{}
+	for name, said := range devices {
+		if strings.HasPrefix(name, "/dev/") {
+			methods[name] = node.Text(said)
+		}
+	}
+	if len(methods) == 0 && len(devices) > 0 {
+		return nil
+	}
+	return methods
 }

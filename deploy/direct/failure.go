@@ -33,7 +33,7 @@ func (r *runner) explained(ctx context.Context, a *agent.Agent, n *node.Node, c 
 		case node.WritesRootDisk:
 			result.Learned = r.written(ctx, a, n, c)
 		case node.ErasesDisks:
-			result.Learned = r.erased(ctx, a, n)
+			result.Learned = r.erased(ctx, a, n, c)
 		default:
 		}
 	}

@@ -52,6 +52,8 @@ func (q Request) Admit(n *node.Node) error {
 		return errcode.Mark(errcode.Maintenance, errors.New("it is in maintenance and was left alone"))
 	case q.SpareReserved && Reserved(n):
 		return errcode.Mark(errcode.Reserved, errors.New("it is reserved and was left alone"))
+	case q.Lessee != "" && n.Lessee != "" && n.Lessee != q.Lessee:
+		return errcode.Mark(errcode.Reserved, fmt.Errorf("it is leased to %.80q and was left alone: remove that lessee first", n.Lessee))
 	case !q.Seen.Covers(n):
 		return errcode.Mark(errcode.PreconditionFailed,
 			errors.New("it is in use and has changed since it was shown, so it was left alone: check whose it is now"))

@@ -115,18 +115,23 @@ func (q Request) Digests(n *node.Node) string {
 func (q Request) checkRepeat(image Image, m Machine) error {
 	n := m.Node
 	first := storedDigests(n)
-	if q.Rebuild || n.ProvisionState != node.Active || len(first) == 0 {
+	otherLessee := q.Lessee != "" && q.Lessee != n.Lessee
+	mayDiffer := len(first) > 0 || otherLessee
+	if q.Rebuild || n.ProvisionState != node.Active || !mayDiffer {
 		return nil
 	}
 
 	var fields []string
+	if otherLessee {
+		fields = append(fields, "lessee")
+	}
 	switch {
 	case q.Installer == nil && !image.isIn(n.InstanceInfo):
 		fields = append(fields, "image")
 	case q.Installer != nil && !q.Installer.hasInstalled(n):
 		fields = append(fields, "installer")
 	}
-	if !q.Abridged {
+	if !q.Abridged && len(first) > 0 {
 		fields = append(fields, differences(first, q.digests())...)
 	}
 	if m.hasSystemOn(q.RootDisk) { // a repeat may spell its root disk in another way, or leave it out

@@ -9,6 +9,7 @@ import (
 	"fmt"
 	"regexp"
 	"strings"
+	"unicode"
 
 	"ferrite/deploy/configdrive"
 	"ferrite/internal/diskimage"
@@ -29,6 +30,8 @@ type Request struct {
 	DNS      string `json:"dns,omitempty"`
 	MAC      string `json:"mac,omitempty"` // of the port that gets IP
 	DryRun   bool   `json:"dry_run,omitempty"`
+
+	Lessee string `json:"lessee,omitempty"` // the project that leases the node until the instance ends
 
 	// Like IP, these hold for this instance.
 	Bond     string `json:"bond,omitempty"` // see hostaddr.Cards.Parse
@@ -93,6 +96,10 @@ func (q Request) Check(several bool) error {
 	switch {
 	case q.Rebuild && q.Installer != nil:
 		return errors.New("a rebuild writes an image: leave installer out")
+	case q.Rebuild && q.Lessee != "":
+		return errors.New("a rebuild keeps the lessee of its instance: leave lessee out, or undeploy the node first")
+	case !isProject(q.Lessee):
+		return fmt.Errorf("the lessee is %.80q: wanted a project in up to %d bytes of printable text, without blanks around it", q.Lessee, node.MaxProjectBytes)
 	case q.Fresh && !q.Rebuild:
 		return errors.New("fresh is for a rebuild: leave it out")
 	case q.KeepsImage() && cmp.Or(q.Checksum, q.Format) != "":
@@ -180,4 +187,9 @@ func (q Request) drive(name string) (drive map[string]any, warnings []string, er
 		return nil, nil, fmt.Errorf("user data: %w", err)
 	}
 	return drive, append(warnings, more...), nil
+}
+
+func isProject(text string) bool {
+	printable := !strings.ContainsFunc(text, func(r rune) bool { return !unicode.IsPrint(r) })
+	return printable && len(text) <= node.MaxProjectBytes && text == strings.TrimSpace(text)
 }

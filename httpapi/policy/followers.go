@@ -42,7 +42,8 @@ var followers = map[string]follower{
 	"node:obstacles:get":    like("node:get_states"),
 	"node:problems:get":     like("node:history:get", "node:get:last_error"),
 	"node:event_log:get":    like("node:history:get"),
-	"node:console:log":      {needs: []string{"node:get_console"}}, // a recording has the output of former tenants
+	"node:erasures:get":     {gains: []string{"node:history:get"}, needs: seeNodes}, // its route asks more of all but the former lessee
+	"node:console:log":      {needs: []string{"node:get_console"}},                  // a recording has the output of former tenants
 	"node:ramdisk_logs:get": {needs: slices.Concat(fieldRules, []string{"node:history:get", "node:inventory:get"})},
 	"node:problems:update":  {needs: []string{"node:history:get", "node:set_maintenance"}},
 	"node:event_log:clear":  {needs: []string{"node:history:get", "node:set_maintenance"}},

@@ -131,6 +131,7 @@ var Rules = []Rule{
 	{"node:problems:get", Reader, Reader, None, OwnerService},
 	{"node:problems:update", Member, Manager, None, NoService},
 	{"node:event_log:get", Reader, Reader, None, OwnerService},
+	{"node:erasures:get", Reader, Reader, Reader, OwnerService},
 	{"node:hardware:refresh", Member, Member, None, NoService},
 	{"node:event_log:clear", Member, Manager, None, NoService},
 	{"node:set_bmc_password", Admin, None, None, NoService},

@@ -18,7 +18,7 @@ var subjects = []struct{ title, prefixes string }{
 	{"Users and access", "auth_ htpasswd_ roles_ insecure rbac_ oslo_policy. api.project_ api.disallow_ api.public_ project_ automatic_lessee"},
 	{"Company sign-in", "oidc."},
 	{"Cluster", "cluster_ gossip_ raft_ remote_ nats_routes_ advertise_ join allow_join bootstrap_ tls_ conductor_"},
-	{"Nodes and power", "node_ sync_ power_ force_power_ soft_power_ allow_deleting_ default_resource_class"},
+	{"Nodes and power", "node_ erasure_ sync_ power_ force_power_ soft_power_ allow_deleting_ default_resource_class"},
 	{"Health", "enable_health_ health_ allocation_keep_"},
 	{"IPMI", "ipmi. bmc_"},
 	{"Redfish and virtual media", "redfish. nfs. cifs. bootloader grub_ deploy.external_"},

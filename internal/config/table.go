@@ -145,6 +145,8 @@ var Options = []Option{
 	{Key: "drain_shutdown_timeout", Kind: Duration, Default: "1800s", Min: "0", Zero: "no limit", Help: "the same for a drain", Note: ownTiming},
 	{Key: "bulk_jobs_per_project", Kind: Int, Default: "32", Min: "1", Help: "bulk jobs that one project may run at once"},
 	{Key: "bulk_job_retention", Kind: Duration, Default: "168h", Min: "1m", Help: "how long a finished bulk job and its results are kept"},
+	{Key: "erasure_retention", Kind: Duration, Default: "9600h", Min: "1h", Help: "how long the record of an erasure is kept, also after its node's deletion; the default is 400 days"},
+	{Key: "erasure_max_mb", Kind: Int, Default: "1024", Min: "1", Help: "size of all records of erasures in MB; beyond it, the projects and nodes that take the most lose their oldest"},
 	{Key: "node_timeline_max_entries", Kind: Int, Default: "64", Min: "0", Zero: "none", Help: "changes kept in a node's timeline"},
 	{Key: "node_history_max_entries", Kind: Int, Default: "300", Min: "0", Zero: "all", Help: "entries kept of a node's history"},
 	{Key: "node_history_cleanup_interval", Kind: Duration, Default: "86400s", Min: "0", Zero: "never", Help: "how often the history is trimmed"},

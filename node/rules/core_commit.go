@@ -64,6 +64,7 @@ func (s *step) settleMachine() {
 	s.reviewStandby()
 	s.lookAgain()
 	s.keepDisks()
+	s.keepErasure()
 	s.noteUnprotected()
 	belief.Settle(&s.env.Facts, s.old, s.n)
 	s.keepWriteWait()

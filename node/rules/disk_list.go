@@ -65,6 +65,7 @@ func (s *step) learnDisks(m node.Done) {
 	case !listed:
 		return
 	case r.Work == node.ErasesDisks:
+		s.noteErasedDisks(disks, r)
 		s.noteDisks("The agent has not found %s, so that was not erased, and may still hold data.", disks.Erased(), true)
 	}
 	s.storeDisks(disks)
@@ -179,7 +180,6 @@ func (s *step) removeDiskByPatch(op string) error {
 
 // missedDisk follows a step. If that was the last erasure of a cleaning, it names a disk that is left unerased (D5).
 func (s *step) missedDisk(i *node.Intent) string {
-	erases := func(st node.StepSpec) bool { return node.StockSteps[st.Name()] == node.ErasesDisks && !st.OnChildren }
 	isLast := erases(i.Steps[0]) && !slices.ContainsFunc(i.Steps[1:], erases)
 	if !isLast || !i.Agent || s.n.ProvisionState != node.Cleaning {
 		return ""

@@ -65,6 +65,7 @@ func (s *step) stepDone(m node.Done) (node.Decision, error) {
 	}
 	if p.Runs() {
 		s.allowForStep(i)
+		s.noteErasureStep(i.Steps[0], node.ResultSucceeded)
 		if missed := s.missedDisk(i); missed != "" {
 			i.Steps = nil // the agent has nothing left to do, so the node needs no maintenance
 			return s.failFlow("", "Failed to clean node %s. %s", n.UUID, missed)

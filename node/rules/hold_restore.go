@@ -70,6 +70,7 @@ func (s *step) distrust(how string) (node.Decision, error) {
 	belief.Restored(n)
 	n.Check = node.Check{}
 	s.distrustAgent()
+	s.distrustErasure()
 	forgetReturn(n)
 	forgetRelease(n.Intent)
 	s.distrustBootOptions()

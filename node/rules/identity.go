@@ -160,7 +160,7 @@ func (s *step) replace(seen node.Identity, standing node.Standing) {
 	known := &node.KnownMachine{
 		Identity: seen, Source: s.env.Facts.Drivers.SourceOf(s.n), Standing: standing,
 		Repaired: old.Repaired && heldByPerson(s.n), Former: old.Former, Agent: old.Agent, Disks: old.Disks,
-		HadTenant: old.HadTenant,
+		HadTenant: old.HadTenant, Erasure: old.Erasure,
 	}
 	if !old.IsEmpty() && !old.AwaitsProof() { // an unproven one may never have been the node's
 		known.Former = new(old.Identity)

@@ -62,27 +62,26 @@ func (s *step) onDeallocate(m node.Deallocate) (node.Decision, error) {
 // leasedFor is the key of driver_internal_info with the instance_uuid at the time of that deployment.
 const leasedFor = "automatic_lessee_instance"
 
-// maxProjectBytes is the longest lessee that the API accepts.
-const maxProjectBytes = 255
-
 // vacant are the states in which a node has no instance. A failed tear down forgets it, too.
 var vacant = []node.State{node.Enroll, node.Verifying, node.Manageable, node.Available, node.Cleaning, node.CleanWait, node.CleanHold, node.CleanFailed, node.Inspecting, node.InspectWait, node.InspectFailed, node.ErrorState}
 
 // startLease makes a project the lessee for the life of the instance. A lessee that the node has stays, also when a failed deployment is
-// repeated or rebuilt: otherwise it could hand the node to another project.
+// repeated or rebuilt: otherwise it could hand the node to another project. The API has checked the right to name one in the request.
 func (s *step) startLease(m node.SetProvision) {
 	s.endLease()
 	n, project := s.n, ""
 	switch event := m.Event(); {
 	case event == "adopt" && n.InstanceInfo[node.AutomaticLessee] == true:
 		n.InstanceInfo, project = node.Without(n.InstanceInfo, node.AutomaticLessee), n.Lessee
+	case event == "deploy" && m.Lessee != "":
+		project = m.Lessee
 	case event != "deploy" || n.Lessee != "" || !s.env.Policy.AutomaticLessee:
 	case s.env.Policy.LesseeSource == "instance":
 		project, _ = n.InstanceInfo["project_id"].(string)
 	case s.env.Policy.LesseeSource == "request":
 		project = m.Project
 	}
-	if project != "" && len(project) <= maxProjectBytes {
+	if project != "" && len(project) <= node.MaxProjectBytes {
 		n.Lessee = project
 		n.DriverInternalInfo = node.With(node.With(n.DriverInternalInfo, node.AutomaticLessee, project), leasedFor, n.InstanceUUID)
 	}

@@ -129,6 +129,7 @@ func (s *step) onDeleteNode() (node.Decision, error) {
 	}
 	s.notice(node.Notice{Action: "delete", Status: node.End, API: true, Node: s.snap()})
 	s.own()
+	s.closeErasure() // a paused flow ends with its node
 	s.d.Delete, s.d.Node = true, n
 	s.d.LeftInNeutron = s.env.Facts.InNeutron != ""
 	return s.d, nil

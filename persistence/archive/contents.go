@@ -28,6 +28,7 @@ var userKinds = []namedKind{
 	{persistence.KindInventory, "inventories"},
 	{persistence.KindJob, "jobs"},
 	{persistence.KindHistory, "history entries"},
+	{persistence.KindErasure, "erasures"},
 }
 
 // BriefContents counts nodes and ports, and sums up the other kinds of record.

@@ -16,6 +16,7 @@ import (
 	"ferrite/node/rules"
 	"ferrite/persistence"
 	"ferrite/persistence/clusterversion"
+	"ferrite/persistence/erasures"
 	"ferrite/persistence/fact"
 	"ferrite/persistence/state"
 )
@@ -141,6 +142,11 @@ func (t *transplant) node(n *node.Node, set func(key, value []byte) error) (*nod
 	}
 	for _, e := range d.History {
 		if err := t.add(set, persistence.HistoryKey(&e), &e); err != nil {
+			return nil, err
+		}
+	}
+	if d.Erasure != nil {
+		if err := t.add(set, erasures.Put(d.Erasure).Key, d.Erasure); err != nil {
 			return nil, err
 		}
 	}

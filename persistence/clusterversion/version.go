@@ -85,8 +85,15 @@ var DeploymentURLs = Feature{Name: "ending the URL of a CD with its deployment",
 // keeps it until that time.
 var LateCopies = Feature{Name: "waiting for a power command that may still land", Needs: V8}
 
+// Erasures stores the records of erasures, and a node's notes for them. A member of 0.9.0 would drop the notes, and keep the records in
+// memory. A restore keeps the records, and forgets when a node was erased.
+var Erasures = Feature{Name: "recording erasures", Needs: V8}
+
+// DeploymentLessees lets a deployment name its lessee. A member of 0.9.0 would deploy without one. A restore keeps the lease.
+var DeploymentLessees = Feature{Name: "naming the lessee of a deployment", Needs: V8}
+
 // features are those that need more than the Floor.
-var features = []Feature{BMCMACs, SelfOffs, WaveChecks, SignOuts, UnstatedCount, BrokenUpdates, ErrorTimes, RenameTimes, KeyedRefusals, DeploymentURLs, LateCopies, KeptPasswords, PasswordDemands, SparedRepairs}
+var features = []Feature{BMCMACs, SelfOffs, WaveChecks, SignOuts, UnstatedCount, BrokenUpdates, ErrorTimes, RenameTimes, KeyedRefusals, DeploymentURLs, LateCopies, KeptPasswords, PasswordDemands, SparedRepairs, Erasures, DeploymentLessees}
 
 // Has reports whether a cluster of this version may use a feature.
 func (v Version) Has(f Feature) bool { return v >= f.Needs }

@@ -47,7 +47,7 @@ var kindFates = map[fact.Fate][]persistence.Kind{
 		persistence.KindPort, persistence.KindPortgroup, persistence.KindChassis, persistence.KindConnector, persistence.KindTarget,
 		persistence.KindTemplate, persistence.KindRunbook, persistence.KindRule, persistence.KindSetting,
 		persistence.KindBIOS, persistence.KindInventory, persistence.KindFirmware, persistence.KindHistory, persistence.KindTimeline,
-		persistence.KindJobRequest, persistence.KindJobTargets, persistence.KindJobItem,
+		persistence.KindJobRequest, persistence.KindJobTargets, persistence.KindJobItem, persistence.KindErasure,
 	},
 	fact.Rewritten: {persistence.KindNode, persistence.KindTombstone, persistence.KindCursor, persistence.KindAllocation, persistence.KindJob},
 	fact.Dropped:   {persistence.KindConductor, persistence.KindReceipt},

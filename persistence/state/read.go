@@ -238,7 +238,7 @@ func (r *Replica) NodesWithVIF(id string) (nodes []string) {
 // Scan implements Store.
 func (r *Replica) Scan(k persistence.Kind, prefix string, fn func(persistence.Record) bool) {
 	if k.Info().OnDisk {
-		r.scanDisk(k, prefix, fn)
+		r.ScanFrom(k, prefix, "", fn)
 		return
 	}
 	r.mu.Lock()
@@ -252,13 +252,15 @@ func (r *Replica) Scan(k persistence.Kind, prefix string, fn func(persistence.Re
 	}
 }
 
-func (r *Replica) scanDisk(k persistence.Kind, prefix string, fn func(persistence.Record) bool) {
+// ScanFrom implements Store.
+func (r *Replica) ScanFrom(k persistence.Kind, prefix, from string, fn func(persistence.Record) bool) {
 	v, done, err := r.viewOrFail()
 	if err != nil {
 		return
 	}
 	defer done()
-	err = v.Scan(RecordKey(persistence.Key{Kind: k, ID: prefix}), nil, func(key []byte, value func() ([]byte, error)) (bool, error) {
+	first := RecordKey(persistence.Key{Kind: k, ID: max(prefix, from)})
+	err = v.Scan(RecordKey(persistence.Key{Kind: k, ID: prefix}), first, func(key []byte, value func() ([]byte, error)) (bool, error) {
 		rk, err := ParseRecordKey(key)
 		if err != nil {
 			return false, err

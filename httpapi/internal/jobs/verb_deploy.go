@@ -60,10 +60,14 @@ func deploymentIn(spec inventory.JobSpec, body string) (*instance.Request, error
 
 // authorizeDeployment refuses a token with access rules: they are not stored with the job, and checkCalls covers only one route (J4).
 func (w work) authorizeDeployment() error {
-	if q, _ := deploymentIn(w.spec, w.body); q != nil && w.c.Calls.Limited() {
+	switch q, _ := deploymentIn(w.spec, w.body); {
+	case q != nil && w.c.Calls.Limited():
 		return refuse(node.Forbidden, "A token with access rules cannot deploy by a job: send one request for each node.")
+	case q != nil && q.Lessee != "":
+		return w.c.RequireLessees(w.ctx)
+	default:
+		return nil
 	}
-	return nil
 }
 
 // bindToSeen limits a new job to the machines in use that its creator has seen (J7). in is the request that creates it.

@@ -74,6 +74,10 @@ func toldOfProjects(m node.Msg) (told []any) {
 		if cmp.Or(m.Node.PlacedOwner, m.Node.Lessee) != "" {
 			told = []any{"owner", m.Node.PlacedOwner, "lessee", m.Node.Lessee}
 		}
+	case node.SetProvision:
+		if m.Lessee != "" {
+			told = []any{"lessee", m.Lessee}
+		}
 	case node.UpdateNode:
 		if slices.Contains(m.Changed, "owner") {
 			told = append(told, "owner", m.Want.PlacedOwner)

@@ -22,6 +22,7 @@ import (
 	"ferrite/node/gate"
 	"ferrite/node/inventory/selector"
 	"ferrite/persistence"
+	"ferrite/persistence/clusterversion"
 )
 
 // Site is what operations need of their conductor. httpapi.Config describes the fields of the same names.
@@ -37,6 +38,9 @@ type Site struct {
 	Lookups   selector.Lookups
 	Drift     Drift // nil = there are no baselines
 	Audit     *slog.Logger
+	Versions  interface {
+		Require(context.Context, clusterversion.Feature) error
+	}
 
 	Obstacles  func(policy.Principal) *obstacle.Viewer
 	AutoCleans func(*node.Node) bool

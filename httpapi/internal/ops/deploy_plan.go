@@ -21,11 +21,15 @@ import (
 	"ferrite/node/inventory/wire"
 	"ferrite/node/rootdevice"
 	"ferrite/persistence"
+	"ferrite/persistence/clusterversion"
 )
 
 // PlanInstallation returns what a deployment or a rebuild would do to a node, and the message that does it. There is no message if the
 // answer is Unchanged.
 func (c Caller) PlanInstallation(ctx context.Context, n *node.Node, q instance.Request) (instance.Answer, node.SetProvision, error) {
+	if err := c.authorizeLease(ctx, n, q); err != nil {
+		return instance.Answer{}, node.SetProvision{}, err
+	}
 	plan, err := c.planInstance(ctx, n, q)
 	if err != nil {
 		return plan.Answer, node.SetProvision{}, CannotInstall(q, n, err)
@@ -45,11 +49,34 @@ func (c Caller) PlanInstallation(ctx context.Context, n *node.Node, q instance.R
 		return plan.Answer, m, err
 	}
 	m.Project = c.Who.Project
+	m.Lessee = q.Lessee
 	m.Installer = plan.Installer
 	if len(plan.Patch) > 0 || m.Installer != nil {
 		m.Changes, err = c.instanceChanges(n, plan.Patch)
 	}
 	return plan.Answer, m, err
+}
+
+// authorizeLease holds a deployment that names a lessee to the rules of a PATCH that sets one.
+func (c Caller) authorizeLease(ctx context.Context, n *node.Node, q instance.Request) error {
+	if q.Lessee == "" {
+		return nil
+	}
+	return cmp.Or(
+		c.Require(policy.Must("node:update:lessee"), TargetOf(n)),
+		c.RequireCall(http.MethodPatch, n.UUID, n.Name, ""),
+		c.RequireLessees(ctx),
+	)
+}
+
+// RequireLessees refuses a deployment with a lessee while a conductor may get it that would leave the lessee out.
+func (c Caller) RequireLessees(ctx context.Context) error {
+	if c.Versions == nil {
+		return nil
+	}
+	ctx, cancel := c.Waiting(ctx)
+	defer cancel()
+	return c.Versions.Require(ctx, clusterversion.DeploymentLessees)
 }
 
 // CannotInstall is the refusal of a deployment or a rebuild of one node.

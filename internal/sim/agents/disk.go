@@ -29,7 +29,7 @@ func (p *process) writes(change func(*Disk)) {
 
 func erase(how string) func(*process, fields) (any, *failure) {
 	return func(p *process, f fields) (any, *failure) {
-		erased, system := p.eraseDrives(how, skipListOf(f))
+		handled, system := p.eraseDrives(how, skipListOf(f))
 		if system {
 			p.writes(func(d *Disk) { *d = Disk{Erased: how, RAID: d.RAID} })
 		}
@@ -39,9 +39,9 @@ func erase(how string) func(*process, fields) (any, *failure) {
 		if system {
 			p.writes(func(d *Disk) { d.EraseMethod = eraseMethod(f) })
 		}
-		result := map[string]string{}
-		for _, name := range erased {
-			result[name] = "erased"
+		result := map[string]any{}
+		for _, name := range handled {
+			result[name] = nil // the stock agent does not tell how it has erased a disk, or that it has passed one over
 		}
 		return result, nil
 	}

@@ -151,14 +151,18 @@ func (l skipList) skips(d device) bool {
 // eraseDrives runs an erase step, and returns the names of the erased disks. Like a real agent, the steps that remove signatures match
 // each partition against the list by itself, whatever the list says about its disk. All steps leave out the members of an array, and
 // erase the array instead. Like agent 10.2, they ignore volume_name.
-func (p *process) eraseDrives(step string, skip skipList) (erased []string, system bool) {
+func (p *process) eraseDrives(step string, skip skipList) (handled []string, system bool) {
 	drives := p.drives()
 	for k, d := range drives {
+		skipped := skip.skips(d.device(k))
+		if !skipped {
+			handled = append(handled, d.Name)
+		}
 		if d.inArray(drives) {
 			continue
 		}
-		if !skip.skips(d.device(k)) {
-			erased, system = append(erased, d.Name), p.changeDrive(k, step, unpartitioned) || system
+		if !skipped {
+			system = p.changeDrive(k, step, unpartitioned) || system
 			continue
 		}
 		for number := 1; number <= d.Partitions && step != "erase_devices"; number++ {
@@ -167,7 +171,7 @@ func (p *process) eraseDrives(step string, skip skipList) (erased []string, syst
 			}
 		}
 	}
-	return erased, system
+	return handled, system
 }
 
 // burnInDrives writes to every disk: the real step does not read the skip list.

@@ -97,6 +97,14 @@ func (s *Sheet) put(heading, text string) {
 	(*row)[i] = text
 }
 
+// Cell returns a text as the cell of a report, in which no spreadsheet finds a formula.
+func Cell(text string) string {
+	if text != "" {
+		text, _ = encode(text)
+	}
+	return text
+}
+
 // encode returns a cell, and the suffix of its heading. A text is written as JSON too if a cell would not keep it as it is.
 func encode(value any) (text, suffix string) {
 	hidden := func(r rune) bool { return !unicode.IsGraphic(r) }

@@ -37,6 +37,7 @@ type Field struct {
 
 	many      bool // its value is a list, also when it has one item
 	isMember  bool // of extra or properties, so it may hold a number
+	isTime    bool // its text is a time in UTC, as in RFC 3339
 	anyCase   bool
 	allowed   []string            // all possible values; nil = any text
 	normalize func(string) string // applied to a term's values; nil = none

@@ -8,6 +8,7 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+	"time"
 
 	"ferrite/internal/text/redact"
 	"ferrite/node"
@@ -58,6 +59,7 @@ var fields = []Field{
 	{Name: "lessee", Title: "Lessee", text: func(n *node.Node) string { return n.Lessee }},
 	{Name: "instance_name", Title: "Instance", InAnsible: true, text: func(n *node.Node) string { return redact.URLSecrets(n.InstanceName) }},
 	{Name: "instance_uuid", Title: "Instance UUID", text: func(n *node.Node) string { return strings.ToLower(n.InstanceUUID) }, normalize: strings.ToLower},
+	{Name: "erased_at", Title: "Erased", text: erasedAt, isTime: true},
 
 	{Name: "maintenance", Title: "Maintenance", InAnsible: true, text: func(n *node.Node) string { return strconv.FormatBool(n.Maintenance) }, normalize: strings.ToLower, allowed: truths},
 	{
@@ -94,6 +96,13 @@ var (
 )
 
 func powerWord(state string) string { return cmp.Or(strings.TrimPrefix(state, "power "), "unknown") }
+
+func erasedAt(n *node.Node) string {
+	if at := n.ErasureNotes().ErasedAt; !at.IsZero() {
+		return at.UTC().Format(time.RFC3339)
+	}
+	return ""
+}
 
 func states() (all []string) {
 	for _, s := range node.States() {

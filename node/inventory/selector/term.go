@@ -12,6 +12,7 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+	"time"
 
 	"ferrite/internal/text/prose"
 	"ferrite/internal/text/redact"
@@ -27,6 +28,7 @@ type term struct {
 	values   []pattern // for = and !=
 	number   float64   // for <, <=, > and >=
 	version  string    // the same for firmware
+	time     string    // the same for a time, in the form of its field
 }
 
 var termForm = regexp.MustCompile(`(?s)^([^=<>!"]+)(!=|<=|>=|=|<|>)([^=<>].*)?$`)
@@ -95,6 +97,15 @@ func (t *term) parseBound(text string) (err error) {
 		if t.version = strings.ReplaceAll(text, `"`, ""); !strings.ContainsAny(text, "0123456789") || strings.ContainsAny(text, "*,=<>!'") {
 			return fmt.Errorf("wanted one version after %s, like 2.10.1", t.operator)
 		}
+	case t.isTime:
+		if len(text) == len(time.DateOnly) {
+			text += "T00:00:00Z"
+		}
+		bound, err := time.Parse(time.RFC3339, text)
+		if err != nil {
+			return fmt.Errorf("wanted a day or a time after %s, like 2026-03-01 or 2026-03-01T12:00:00Z", t.operator)
+		}
+		t.time = bound.UTC().Format(time.RFC3339)
 	case !t.isMember && t.count == nil:
 		return fmt.Errorf("%s is not a number: wanted = or !=", t.Name)
 	default:
@@ -118,6 +129,8 @@ func (t *term) finds(n *node.Node) bool {
 	case t.part != nil:
 		whole := t.text(n)
 		return t.equals(whole) || t.equals(cmp.Or(t.part(n), whole))
+	case t.time != "":
+		return t.text(n) != "" && t.accepts(cmp.Compare(t.text(n), t.time))
 	case t.text != nil:
 		return t.equals(t.text(n))
 	case t.count != nil:

@@ -21,6 +21,7 @@ import { useKeys } from "../ui/keys";
 import { Mark, PowerState } from "../ui/Mark";
 import { Assignment } from "./Assignment";
 import { BMCLog } from "./BMCLog";
+import { Erasures } from "./Erasures";
 import { EventTable } from "./EventTable";
 import { Management } from "./Management";
 import { NodeFacts } from "./NodeFacts";
@@ -76,6 +77,7 @@ export function NodePage({ id }: { id: string }) {
     "sensors",
     ...(may("node:event_log:get") ? ["BMC log"] : []),
     ...(may("node:ramdisk_logs:get") ? ["logs"] : []),
+    ...(may("node:erasures:get") ? ["erasures"] : []),
   ];
   const fallback = row.console ? tabs[0] : "events";
   const tab = chosen("tab", tabs, fallback);
@@ -159,6 +161,8 @@ export function NodePage({ id }: { id: string }) {
                     <BMCLog uuid={row.uuid} />
                   ) : tab === "hardware" ? (
                     <HardwareTab uuid={row.uuid} version={row.version} />
+                  ) : tab === "erasures" ? (
+                    <Erasures key={row.uuid} uuid={row.uuid} version={row.provision} />
                   ) : tab === "logs" ? (
                     <RamdiskLogs key={row.uuid} uuid={row.uuid} version={row.provision} />
                   ) : (

@@ -18,11 +18,11 @@ func (o Order) PlanJob() client.JobRequest {
 	if o.Installer != nil {
 		bare := *o.Installer
 		bare.AnswerFile, bare.Arguments, bare.UntilPowerOff = nil, "", true
-		return jobOf(instance.Request{Installer: &bare})
+		return jobOf(instance.Request{Installer: &bare, Lessee: o.Lessee})
 	}
 	return jobOf(instance.Request{
 		Rebuild: o.Rebuild, Image: o.Image, Checksum: o.Checksum, Format: o.Format, Found: o.Found,
-		RootDisk: o.RootDisk, AssumeDrive: o.MakesDrive() || o.Configdrive != nil,
+		Lessee: o.Lessee, RootDisk: o.RootDisk, AssumeDrive: o.MakesDrive() || o.Configdrive != nil,
 	})
 }
 

@@ -42,6 +42,7 @@ type Options struct {
 func (o *Options) Bind(f *pflag.FlagSet) {
 	o.bindSystem(f)
 	f.BoolVar(&o.request.DryRun, "dry-run", false, "show each node's root disk, host name and address, and change nothing")
+	f.StringVar(&o.request.Lessee, "lessee", "", "`project` that may see and switch the node until the instance ends")
 	o.installer.bind(f)
 }
 

@@ -77,7 +77,7 @@ func deploymentOf(q instance.Request) client.Deployment {
 		Image: q.Image, Checksum: q.Checksum, Format: q.Format, Installer: (*client.Installer)(q.Installer), RootDisk: q.RootDisk,
 		SSHKeys: q.SSHKeys, UserData: q.UserData, OtherReader: q.OtherReader, Hostname: q.Hostname, Configdrive: q.Configdrive,
 		IP: q.IP, Gateway: q.Gateway, DNS: q.DNS, MAC: q.MAC, Bond: q.Bond, BondMode: q.BondMode, VLAN: q.VLAN,
-		DryRun: q.DryRun, Fresh: q.Fresh, SpareReserved: q.SpareReserved, Seen: (*map[string]time.Time)(&q.Seen),
+		Lessee: q.Lessee, DryRun: q.DryRun, Fresh: q.Fresh, SpareReserved: q.SpareReserved, Seen: (*map[string]time.Time)(&q.Seen),
 	}
 	if f := q.Found; f != nil {
 		d.Found = &client.FoundImage{Name: f.Name, User: f.User, Content: client.ImageContent(f.Content)}

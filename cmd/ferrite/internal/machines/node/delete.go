@@ -21,7 +21,8 @@ func newDelete(a *cmdutil.API) *cobra.Command {
 	m := &batch.Runner{API: a}
 	c := &cobra.Command{
 		Use: "delete TARGETS...", Short: "Delete nodes with their ports and history",
-		Long: `Delete nodes with their ports and history. The machines keep their power state and their disks.
+		Long: `Delete nodes with their ports and history. The machines keep their power state and their disks. The records of their
+erasures stay.
 
 The command asks first, unless --yes is given. Undeploy a deployed node first, which erases its disks. In maintenance it can be
 deleted as it is, but that only forgets the machine.` + batch.JobHelp,

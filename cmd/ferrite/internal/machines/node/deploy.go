@@ -97,7 +97,7 @@ func (d *deployCommand) run(c *cobra.Command, args []string) error {
 	if err != nil {
 		return err
 	}
-	for _, flag := range []string{"image", "root-disk", "ip", "bond", "user-data", "answer-file"} {
+	for _, flag := range []string{"image", "root-disk", "ip", "bond", "user-data", "answer-file", "lessee"} {
 		if f := c.Flags().Lookup(flag); f != nil && f.Changed && f.Value.String() == "" { // often an unset shell variable
 			return cmdutil.Usagef("--%s is empty: give a value, or leave it out", flag)
 		}

@@ -27,7 +27,7 @@ func New(env *cmdutil.Env) *cobra.Command {
 			"  ferrite node deploy 'r07n[01-20]' --image http://images.example/debian.raw --wait\n"+
 			"  ferrite node show r07n09")
 	cmdutil.Section(c, "Every day", newList(a), newShow(a), newProblems(a), newPower(a), newMaintenance(a))
-	cmdutil.Section(c, "Install and erase", newDeploy(a), newRebuild(a), newUndeploy(a), newClean(a), newProvision(a))
+	cmdutil.Section(c, "Install and erase", newDeploy(a), newRebuild(a), newUndeploy(a), newClean(a), newErasures(a), newProvision(a))
 	cmdutil.Section(c, "Add, change and remove", newEnroll(a), newInspect(a), newSet(a), newBMCPassword(a), newTrait(a), newDelete(a))
 	cmdutil.Section(c, "Look closer", newTimeline(a), newInventory(a), newSensors(a), newEvents(a), newLogs(a))
 	cmdutil.Section(c, "Repair and update", newFirmware(a), newIdentify(a), newBootDevice(a), newResetBMC(a), newAccept(a), newRelease(a), newFree(a))
