@@ -4,6 +4,8 @@
 package conductor
 
 import (
+	"net/http"
+	"strings"
 	"testing"
 
 	"github.com/stretchr/testify/assert"
@@ -45,6 +47,31 @@ func TestWavesThatRestartMachinesInUseNeedAnInterval(t *testing.T) {
 		require.Equal(t, "m0:succeeded m1:skipped m2:skipped", u.results(u.CancelJob(ctx, job.UUID)))
 		r.want(400, "POST", "x/bulk/"+job.UUID+"/retry", `{"interval":0}`, "need an interval")
 		assert.Equal(t, "m1:succeeded m2:succeeded", u.results(u.RetryJob(ctx, job.UUID, client.JobOptions{Interval: 1})))
+	})
+}
+
+func TestThePagesOfAWaveEndWithIt(t *testing.T) {
+	onGateRig(t, 3, nil, func(r *guardRig) {
+		t, u, ctx := r.t, newJobUser(r.t, r.c), r.t.Context()
+		for i := range 3 {
+			r.adopted(i)
+		}
+		job, err := u.CreateJob(ctx, client.JobRequest{Selector: "m*", Verb: "maintenance", Target: "on", JobOptions: client.JobOptions{WaveSize: 2}})
+		require.NoError(t, err)
+
+		var names []string
+		for next := "/v1/x/bulk/" + job.UUID + "/nodes?wave=1&limit=1"; next != ""; {
+			var page struct {
+				Nodes []client.JobNode
+				Next  string
+			}
+			require.NoError(t, u.Do(ctx, http.MethodGet, next[strings.Index(next, "/v1/"):], nil, &page))
+			for _, n := range page.Nodes {
+				names = append(names, n.Name)
+			}
+			next = page.Next
+		}
+		assert.Equal(t, []string{"m0", "m1"}, names)
 	})
 }
 

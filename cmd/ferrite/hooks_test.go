@@ -99,6 +99,20 @@ func TestARetryGoesOnWithHooksOrByHand(t *testing.T) {
 	assert.Equal(t, "succeeded", newestJob(t, api).State)
 }
 
+func TestTheDryRunOfADeploymentRunsNoHook(t *testing.T) { // it has a --dry-run of its own
+	slow.Costly(t)
+	inspectedRack(t)
+	t.Chdir(t.TempDir())
+	for _, line := range []string{"deploy n[1-2] --image a", "rebuild n[1-2] --image b", "rebuild n[1-2]"} {
+		calls, out := withHooks(t, "node "+line+" --wave-size 1 --dry-run", "")
+		assert.Regexp(t, "^0\n", out)
+		assert.Empty(t, calls, line)
+
+		calls, out = withHooks(t, "node "+line+" --wave-size 1 --yes", "")
+		assert.Equal(t, "+n1 -n1 +n2 -n2", calls, out)
+	}
+}
+
 func TestAfterDoesNotRunWhileAnOperationMayGoOn(t *testing.T) {
 	slow.Costly(t)
 	api, _ := conductorWithNodes(t, 0)

@@ -105,7 +105,10 @@ func printJob(out io.Writer, j *client.Job, nodes []*client.JobNode, form string
 func jobPace(j *client.Job) string {
 	pace := fmt.Sprintf("a window of %s", prose.Count(j.Concurrency, "node"))
 	if j.WaveSize > 0 {
-		pace = fmt.Sprintf("wave %d of %d, %s each, %gs apart", j.Wave, j.Waves, prose.Count(j.WaveSize, "node"), j.Interval)
+		pace = fmt.Sprintf("wave %d of %d, %s each", j.Wave, j.Waves, prose.Count(j.WaveSize, "node"))
+		if j.Interval > 0 || j.WaveCheck == "" {
+			pace += fmt.Sprintf(", %gs apart", j.Interval)
+		}
 	}
 	if j.WaveCheck != "" {
 		pace += ", each waits to be continued"
