@@ -132,6 +132,7 @@ type nodeActor struct {
 	line    fair.Line     // of the operation that it has begun or claimed last, see lineOf
 	heard   time.Time     // see node.Facts.Heard
 	cleanUp *cleanUpClock // nil = none is open
+	off     offClock
 
 	idleTimer *time.Timer // nil = no idleCheck is on its way
 	beatTimer *time.Timer // until the agent is asked; nil = no heartbeat is needed
@@ -168,7 +169,7 @@ func (a *nodeActor) Receive(c actor.Context) {
 		a.committed(c, m)
 		a.work(c)
 	case *call, *outcome, *changed, *expired, *readDone, *proved, *again, *review, *retold, *taskWatched,
-		*lineDue, *restoreTurn, *cleanUpDue, *heartbeatOverdue, *agentAnswered:
+		*lineDue, *restoreTurn, *cleanUpDue, *offDue, *heartbeatOverdue, *agentAnswered:
 		if o, ok := m.(*outcome); ok && o.sample && a.commit != nil {
 			a.f.settled(o) // the sweep will read again; the reading may be older than the commit (P3)
 			return
@@ -197,6 +198,7 @@ func (a *nodeActor) work(c actor.Context) {
 	a.watchTask()
 	a.timeHeartbeats()
 	a.tendCleanUp()
+	a.tendKeptOff()
 	a.now = nil
 	a.leave()
 	a.retire(c)
@@ -234,6 +236,8 @@ func (a *nodeActor) handle(c actor.Context, m any) {
 		a.takeTurn(c, m)
 	case *cleanUpDue:
 		a.cleanUpNow(c)
+	case *offDue:
+		a.repeatOff(c)
 	case *retold:
 		a.retold()
 	case *expired:

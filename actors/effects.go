@@ -141,6 +141,8 @@ func (f *Fleet) perform(n *node.Node, e node.Effect) (d node.Done, finished bool
 	switch e.Kind {
 	case node.HoldOff: // S13: the wait was the whole effect
 		return node.Done{}, true
+	case node.DrivePower:
+		return f.drivePower(n, e)
 	case node.RunStep:
 		return f.runStep(n, e)
 	case node.FollowStep:

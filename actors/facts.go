@@ -149,6 +149,8 @@ func needsInventory(n *node.Node, m node.Msg) bool {
 func needsVolumes(m node.Msg) bool {
 	update, _ := m.(node.UpdateNode)
 	_, switches := m.(node.SetPower)
+	_, restores := m.(node.RestorePower)
+	switches = switches || restores
 	return switches || slices.Contains(update.Changed, "storage_interface") || slices.Contains(update.Changed, "driver")
 }
 

@@ -88,7 +88,7 @@ func (f *Fleet) operate(n *node.Node, e node.Effect) *operation.Op {
 // admitCommand asks the gate again for a command of an effect that has begun. That may have waited for other nodes, for its turn, or for
 // a shutdown that did not come. Doubt holds the next effect, and breaks none off.
 func (f *Fleet) admitCommand(ctx context.Context, n *node.Node, e node.Effect) (gate.Pass, error) {
-	n = f.located(n)
+	n = f.withKeptOff(f.located(n))
 	facts := f.effectFacts(n)
 	facts.Trust = node.Trust{}
 	if f.hasKin(n, e.Acts) { // the node's own record is fresh, because it is locked

@@ -25,10 +25,34 @@ func (f *Fleet) endWait(n *node.Node) {
 	}
 }
 
+// drivePower performs such an effect. It stops reading the machine when another operation has replaced its own.
+func (f *Fleet) drivePower(n *node.Node, e node.Effect) (_ node.Done, finished bool) {
+	ctx, cancel := context.WithCancel(f.ctx)
+	defer cancel()
+	f.switching.Store(e.Op, cancel)
+	defer f.switching.Delete(e.Op)
+	return f.operate(n, e).Until(ctx).Perform(e)
+}
+
+// endReplaced ends that for the operation of a record, if the next record lacks it.
+func (f *Fleet) endReplaced(old, next *node.Node) {
+	if old == nil || old.Intent == nil {
+		return
+	}
+	goesOn := next.Intent != nil && next.Intent.ID == old.Intent.ID
+	if cancel, ok := f.switching.Load(old.Intent.ID); ok && !goesOn {
+		cancel.(context.CancelFunc)()
+	}
+}
+
 // tendStartup ends a power action's extra wait, for a slow start or for a late command, when a request overrules it. A flow keeps its time.
 func (a *nodeActor) tendStartup() {
 	switches := a.n != nil && a.n.Intent != nil && a.n.Intent.IsPowerAction()
-	if switches && slices.ContainsFunc(a.requests.parked, a.overrules) {
+	if !switches {
+		return
+	}
+	startsKeptOff := a.n.KeptOff != nil && a.n.TargetPowerState == node.PowerOn
+	if startsKeptOff || slices.ContainsFunc(a.requests.parked, a.overrules) {
 		a.f.endWait(a.n)
 	}
 }
@@ -40,7 +64,7 @@ func (a *nodeActor) tendPassword() {
 		return ok && m.Target.Final() == node.PowerOff
 	}
 	mayYield := a.n != nil && a.commit == nil && a.n.Quarantined == "" && rules.PasswordMayYield(a.n)
-	if mayYield && slices.ContainsFunc(a.requests.parked, switchesOff) {
+	if mayYield && (a.n.KeptOff.Pending() || slices.ContainsFunc(a.requests.parked, switchesOff)) {
 		a.f.post(a.uuid, a.seat, &outcome{msg: node.YieldPassword{}})
 	}
 }

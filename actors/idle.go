@@ -71,7 +71,7 @@ func (a *nodeActor) idle() bool {
 		return false
 	case operationOf(a.n) != nil: // running or paused; it needs effect and line
 		return false
-	case a.console.restoring(), a.cleanUp != nil, a.watching, a.orphan:
+	case a.console.restoring(), a.cleanUp != nil, a.off.runs, a.watching, a.orphan:
 		return false
 	default:
 		return !a.recovering || !a.f.outdated(a.n)

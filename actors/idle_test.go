@@ -53,7 +53,7 @@ func (w *world) spawned() uint64 { return atomic.LoadUint64(&w.f.system.ProcessR
 func TestEveryFieldOfAnActorHasAFate(t *testing.T) { // S22
 	keepItRunning := []string{
 		"requests", "commit", "queue", "cleanUp", "gone", "guest", "orphan", "watching", "recovering", "preparing", "restoreOwed",
-		"awaited", "gaveWay",
+		"awaited", "gaveWay", "off",
 	}
 	survive := []string{"f", "uuid", "seat", "n", "fence", "heard", "console", "hasLine", "backoff"}
 	unusedWhileIdle := []string{"now", "effect", "line", "idleTimer", "beatTimer", "unstorable", "endTurn"}

@@ -11,6 +11,10 @@ func (a *nodeActor) switchesPower(p *pending) bool {
 	if p.c == nil {
 		return a.n != nil && a.n.Intent != nil && a.n.Intent.IsPowerAction()
 	}
-	_, switches := p.c.msg.(node.SetPower)
-	return switches && p.c.meta.Ticket == node.Ticket{}
+	switch p.c.msg.(type) {
+	case node.SetPower, node.KeepOff, node.RestorePower:
+		return p.c.meta.Ticket == node.Ticket{}
+	default:
+		return false
+	}
 }

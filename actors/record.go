@@ -16,6 +16,7 @@ import (
 // take installs a record as the actor's state; the sweep compares with it from now on.
 func (a *nodeActor) take(n *node.Node) {
 	a.noteClaim(n)
+	a.f.endReplaced(a.n, n)
 	a.n = n
 	a.trackLine()
 	a.f.permits.Revoke(a.uuid, n)

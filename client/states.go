@@ -55,10 +55,7 @@ func (c *Client) SetPower(ctx context.Context, ident string, target node.PowerSt
 	if timeout > 0 {
 		body["timeout"] = int(max(timeout/time.Second, 1))
 	}
-	if c.breaksUpdate {
-		body["allow_broken_update"] = true
-	}
-	return c.keyed(ctx).call(ctx, http.MethodPut, nodePath(ident, "states", "power"), body, nil)
+	return c.requestPower(ctx, ident, body)
 }
 
 // AllowBrokenUpdate returns a client that shares c's connections, and whose SetPower cuts the power even during another

@@ -62,10 +62,14 @@ func jobRoutes() []route {
 // newJobs gives package jobs its parts of the server.
 func (s *Server) newJobs() *jobs.Service {
 	c := &s.cfg
-	return &jobs.Service{
-		Site: s.site, Auth: s.auth, Policy: s.policy.Load, Logger: c.Logger, Jobs: c.Jobs, Baselines: c.Baselines, Versions: c.Versions, Problems: c.Problems,
+	service := &jobs.Service{
+		Site: s.site, Auth: s.auth, Policy: s.policy.Load, Logger: c.Logger, Baselines: c.Baselines, Versions: c.Versions, Problems: c.Problems,
 		Children: c.Children, Holders: c.Holders, DiskUsers: c.DiskUsers, LacksRamdisk: c.LacksRamdisk, TeardownWarnings: c.teardownWarnings,
 	}
+	if c.Jobs != nil { // plans work without them
+		service.Jobs = c.Jobs
+	}
+	return service
 }
 
 // SendJobRequest implements bulk.Sender.

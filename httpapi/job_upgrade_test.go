@@ -49,3 +49,10 @@ func TestOnlyFerritesRouteEndsOneReason(t *testing.T) { // G3
 	w.want(202, "DELETE", path+"/maintenance", `{"reason":"switch"}`)
 	assert.Equal(t, false, w.want(200, "GET", path, "").get("maintenance"), "Ironic's route ignores the body")
 }
+
+func TestAStopNeedsTheUpgrade(t *testing.T) { // L1, P15
+	w := newWorld(t, withJobs, func(c *httpapi.Config) { c.Versions = unfinishedUpgrade{} })
+	w.seed()
+	w.want(409, "POST", "/v1/x/bulk", `{"selector":"*","verb":"power","target":"power off","args":{"keep_off":"heat"}}`)
+	w.want(409, "PUT", "/v1/nodes/"+sampleNode+"/states/power", `{"target":"soft power off","force_after":60}`)
+}

@@ -26,8 +26,8 @@ func stateRoutes() []route {
 		doc: openapi.OK("Show a node's states", openapi.Lazy(wire.States.Schema)),
 	}, {
 		method: put, path: "/nodes/{node}/states/power", rule: policy.Must("node:set_power_state"), handle: setPower, asks: true, rank: node.RankCommand,
-		doc: openapi.Accepted("Change the power state", openapi.Object("target!", openapi.Enum(ops.PowerTargets...), "timeout", "int",
-			ops.BrokenUpdateArg, "bool")),
+		doc: openapi.Accepted("Change the power state", openapi.Object("target!", openapi.Enum(ops.AllPowerTargets...), "timeout", "int",
+			ops.BrokenUpdateArg, "bool", ops.KeepOffArg, "string", ops.ForceAfterArg, "int")),
 
 		keyed: true,
 	}, {

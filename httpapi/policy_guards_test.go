@@ -111,6 +111,20 @@ func TestAddressesAreLeftToTheSystemScope(t *testing.T) {
 	}...)
 }
 
+func TestOnlyOperatorsKeepMachinesOff(t *testing.T) { // P15
+	t.Parallel()
+	const power = "PUT nodes/shared/states/power"
+	newCloud(t, withJobs).expect([]exchange{
+		{"admin@blue", power, `{"target":"power off","keep_off":"heat"}`, 403, "ask an operator"},
+		{"member@system", power, `{"target":"power on","keep_off":"heat"}`, 400, "keep_off"},
+		{"member@system", power, `{"target":"power off","keep_off":" "}`, 400, "wanted a reason"},
+		{"member@system", power, `{"target":"power off","force_after":60}`, 400, "force_after"},
+		{"member@system", power, `{"target":"power off","keep_off":"heat"}`, 202, ""},
+		{"admin@blue", power, `{"target":"restore"}`, 403, "ask an operator"},
+		{"admin@blue", "POST x/bulk", `{"selector":"*","verb":"power","target":"restore"}`, 403, "ask an operator"},
+	}...)
+}
+
 // withNetworks has a driver that takes a network from driver_info.
 type withNetworks struct{ hardware }
 

@@ -45,7 +45,7 @@ func newJobSchema() openapi.Schema {
 		return openapi.Titled(title, openapi.Object(append(members, jobOptionMembers()...)...))
 	}
 
-	power := openapi.Object("timeout", "int", ops.BrokenUpdateArg, "bool")
+	power := openapi.Object("timeout", "int", ops.BrokenUpdateArg, "bool", ops.KeepOffArg, "string", ops.ForceAfterArg, "int")
 	provision := openapi.Object(append(provisionMembers(), jobs.DeploymentArg, deploymentSchema())...)
 	maintenance := openapi.Object("reason", "string", ops.EvenIfInUseArg, "bool", ops.RestoreHoldArg, "bool")
 	baseline := openapi.Object("digest", "string", "disable_ramdisk", "bool", jobs.MixedModelsOption, "bool")
@@ -55,7 +55,7 @@ func newJobSchema() openapi.Schema {
 		node.ShutDownFirstKey, "bool", "disable_ramdisk", "bool", jobs.MixedModelsOption, "bool")
 
 	return openapi.Titled("NewJob", openapi.AnyOf(
-		job("PowerJob", inventory.JobPower, "target!", openapi.Enum(ops.PowerTargets...), "args", power),
+		job("PowerJob", inventory.JobPower, "target!", openapi.Enum(ops.AllPowerTargets...), "args", power),
 		job("ProvisionJob", inventory.JobProvision, "target!", openapi.Enum(node.Verbs()...), "args", provision),
 		job("MaintenanceJob", inventory.JobMaintenance, "target!", openapi.Enum("on", "off"), "args", maintenance),
 		job("FirmwareJob", inventory.JobFirmware, "args!", firmware),

@@ -119,6 +119,8 @@ type (
 		FailFlow bool `json:",omitempty"`
 		// BreaksUpdate accepts a power cut during another tool's firmware write (P12).
 		BreaksUpdate bool `json:",omitzero"`
+		// ForceAfter has the power cut if a soft power-off has not succeeded in that time; 0 = never.
+		ForceAfter time.Duration `json:",omitzero"`
 	}
 	// SetProvision is PUT states/provision. The reply (nil) comes once the new state is committed.
 	SetProvision struct {

@@ -31,8 +31,9 @@ type Copies struct {
 
 // SyncSkipped reports why the power sync skips a node, "" = it does not (spec power.md section 4 row 4).
 func SyncSkipped(n *Node) string {
+	watched := n.KeptOff != nil && n.Fault != FaultPower // P15
 	switch {
-	case n.Maintenance && !n.AwaitsFreeing():
+	case n.Maintenance && !n.AwaitsFreeing() && !watched:
 		return "maintenance"
 	case n.ProvisionState.Row().NoSync, n.guardsSync(), n.Check.Withheld:
 		return "provision state"

@@ -44,9 +44,9 @@ type Node struct {
 	Maintenance       bool `patch:"maintenance"`
 	MaintenanceReason string
 	Fault             string
-	Protected         bool   `patch:"protected"`
 	ProtectedReason   string `patch:"protected_reason"`
 	RetiredReason     string `patch:"retired_reason"`
+	Protected         bool   `patch:"protected"`
 	Retired           bool   `patch:"retired"`
 	DisablePowerOff   bool   `patch:"disable_power_off"`
 
@@ -118,6 +118,8 @@ type Node struct {
 	// WantedPower is the power that a machine in use should have, while PowerState does not show it (P11). On: it ran when the power
 	// sync gave up on it. Off: a power-off has ended without success. "" = neither.
 	WantedPower PowerState `json:",omitzero"`
+
+	KeptOff *KeptOff `json:",omitzero"` // P15: nil = it may be started; from cluster version 8 on
 
 	Machine *KnownMachine `json:",omitzero"` // I1: nil = neither its BMC nor an agent has been asked
 
@@ -232,7 +234,9 @@ type Intent struct {
 	LeavesOff    bool `json:",omitzero"` // a reboot that is one of many: it starts no machine that it finds off in maintenance; from cluster version 8 on
 	BreaksUpdate bool `json:",omitzero"` // its request has accepted a broken update; likewise
 
-	SelfOff bool `json:",omitzero"` // P14: the power sync starts a machine that has switched itself off; from cluster version 8 on
+	SelfOff  bool `json:",omitzero"` // P14: the power sync starts a machine that has switched itself off; from cluster version 8 on
+	Forces   bool `json:",omitzero"` // a soft power-off: a power-off follows if it fails; from cluster version 8 on
+	Restores bool `json:",omitzero"` // the power-on of RestorePower; likewise
 
 	CleaningFailure string `json:",omitzero"` // tear down: why the cleaning that follows must fail; see SetProvision
 
@@ -296,6 +300,9 @@ func (n *Node) Clone() *Node {
 	}
 	if n.Paused != nil {
 		c.Paused = new(*n.Paused)
+	}
+	if n.KeptOff != nil {
+		c.KeptOff = new(*n.KeptOff)
 	}
 	return &c
 }

@@ -21,7 +21,7 @@ func (Deallocate) MsgName() string { return "Deallocate" }
 
 // Free reports whether a node can be given to an allocation.
 func Free(n *Node) bool {
-	usable := n.PowerState != PowerUnknown && !n.Maintenance
+	usable := n.PowerState != PowerUnknown && !n.Maintenance && n.KeptOff == nil
 	unused := n.ProvisionState == Available && n.InstanceUUID == "" && n.AllocationUUID == ""
 	return unused && usable
 }

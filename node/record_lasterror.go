@@ -25,6 +25,8 @@ const (
 	NoteOtherMachine                     // I3: another machine answers
 	NoteWriteWait                        // P12: a power cut waits for a firmware write
 	NoteGaveUp                           // the power sync has used up its retries; from cluster version 6 on
+	NoteLeftOff                          // P15: RestorePower has skipped the machine
+	NoteNotRestored                      // P15: its power-on has failed
 )
 
 // ErrorNote describes the note with which last_error begins. It means nothing while last_error is empty.

@@ -42,6 +42,8 @@ var messages = func() map[string]reflect.Type {
 		node.DeleteNode{},
 		node.SetMaintenance{},
 		node.SetPower{},
+		node.KeepOff{},
+		node.RestorePower{},
 		node.SetProvision{},
 		node.SetBootDevice{},
 		node.GetBootDevice{},

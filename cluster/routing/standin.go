@@ -61,7 +61,7 @@ var standInFields = []string{"maintenance", "maintenance_reason", "driver_info"}
 
 func suitsStandIn(m node.Msg) bool {
 	switch m := m.(type) {
-	case node.SetPower, node.SetMaintenance:
+	case node.SetPower, node.KeepOff, node.RestorePower, node.SetMaintenance:
 		return true
 	case node.UpdateNode:
 		return !slices.ContainsFunc(m.Changed, func(field string) bool { return !slices.Contains(standInFields, field) })

@@ -38,7 +38,7 @@ func TestTabKnowsVerbsEnumsAndNames(t *testing.T) {
 	slow.Costly(t)
 	fewNodes(t)
 	for line, want := range map[string]string{
-		"node power ":                     "on off reboot soft-off soft-reboot",
+		"node power ":                     "restore End --keep-off, and start the machines that ran on off reboot soft-off soft-reboot",
 		"node power on ":                  "r01n01 r01n02 7d7f8a5e-0000-4000-8000-000000000001",
 		"node power on r01n01 r01n0":      "r01n01 r01n02",
 		"node show r":                     "r01n01 r01n02",

@@ -140,7 +140,7 @@ func (s *Jobs) tryCreate(
 	if err := persistence.RefuseRepeat(s.store, receipt); err != nil {
 		return err
 	}
-	if err := s.admit(job.Project); err != nil {
+	if err := s.admit(job); err != nil {
 		return errcode.Mark(errcode.TooManyJobs, err)
 	}
 	last, err := s.markRetried(job)

@@ -20,7 +20,11 @@ const (
 
 // admit refuses a new job of a project, "" = of the system scope, that has used its share of the places. A project gets a place only
 // while it holds fewer than are free, so the last ones go to projects that have none.
-func (s *Jobs) admit(project string) error {
+func (s *Jobs) admit(job *inventory.Job) error {
+	project, places := job.Project, systemPlaces
+	if job.Spec.KeepsOff { // P15: other work cannot take all places of an emergency stop
+		places *= 2
+	}
 	own, ofProjects := 0, 0
 	for _, j := range s.all() {
 		if j.State.Active() && j.Project == project {
@@ -31,7 +35,7 @@ func (s *Jobs) admit(project string) error {
 		}
 	}
 	switch {
-	case project == "" && own >= systemPlaces:
+	case project == "" && own >= places:
 		return refuse(node.Conflict, "%d jobs are running, which is the limit: wait for one to finish, or cancel one.", own)
 	case project == "":
 		return nil

@@ -166,7 +166,8 @@ func transient(spec inventory.JobSpec, status int, refusal *node.Error) bool {
 	if status == http.StatusConflict && spec.Verb == inventory.JobPatch && !spec.DryRun {
 		return refusal.Busy()
 	}
-	return status == http.StatusServiceUnavailable
+	awaitsParent := spec.RestoresPower() && refusal.Code == errcode.KeptOff && !spec.DryRun
+	return status == http.StatusServiceUnavailable || awaitsParent
 }
 
 // readTicket loads the ticket, or returns what became of the request if the ticket has been used.

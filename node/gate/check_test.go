@@ -35,11 +35,12 @@ func TestEachProtectionIsDescribedAndStopsSomething(t *testing.T) {
 	assert.Equal(t, All, Acts(0).Declared())
 }
 
-// A reboot that was refused between its two commands would leave the machine off (S9).
-func TestNothingStopsThePowerOnOfAReboot(t *testing.T) {
+// A reboot that was refused between its two commands would leave the machine off (S9). Only an emergency stop wants that (P15).
+func TestOnlyAStopKeepsARebootFromItsPowerOn(t *testing.T) {
 	for kind := range ranks {
 		for via := Own; via <= Parent; via <<= 1 {
-			assert.False(t, kind.Stops(via, Finishing, Starts), "%s via %d", kind, via)
+			keptOff := kind == KeptOff && via != Child && via != Neighbour
+			assert.Equal(t, keptOff, kind.Stops(via, Finishing, Starts), "%s via %d", kind, via)
 		}
 	}
 }

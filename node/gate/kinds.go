@@ -25,6 +25,8 @@ const (
 	NewMachine      Kind = "new_machine"      // I4
 	UnprovenMachine Kind = "unproven_machine" // I5, D1
 
+	KeptOff Kind = "kept_off" // P15
+
 	GoesOff        Kind = "power_off_pending"
 	GoesOffStaged  Kind = "power_off_pending_staged" // and a restart of the BMC would begin to write the machine's firmware
 	Enrolled       Kind = "enrolled_in_use"
@@ -70,6 +72,12 @@ var abouts = []About{
 		Reason: "The BMC has shown a running firmware write of another tool, and not yet its end. A power cut can destroy the board.",
 		Ends: "It ends after two hours, or when the power sync, which skips nodes in maintenance, sees that write end. " +
 			`To cut the power now, run "ferrite node power off NODE --allow broken-update" (allow_broken_update in the API).`,
+	},
+	{
+		Kinds: []Kind{KeptOff}, Title: "kept off",
+		Reason:  "An operator keeps the machine off.",
+		Ends:    "An operator ends that with a restore, which starts the machine if it ran.",
+		Command: "ferrite node power restore NODE",
 	},
 	{
 		Kinds: []Kind{Quarantined}, Title: "quarantined",

@@ -12,7 +12,7 @@ type Row struct {
 }
 
 const (
-	// anybody leaves out Finishing, which only doubt stops.
+	// anybody leaves out Finishing, which only doubt and KeptOff stop.
 	anybody = Requests | Installer | Accepted | Resumed | Flow | CleanUp | PowerSync
 
 	// flows are the acts that begin or continue provisioning work.
@@ -47,6 +47,11 @@ var table = []Row{
 	{[]Kind{GoesOff}, Own | Second | Peer | Parent, Requests, FlashesAtOnce}, // the power-off of any other flow ends it
 	{[]Kind{GoesOffStaged}, Own | Neighbour, anybody, ResetsBMC},
 	{[]Kind{OtherUpdate}, Own | Child | Second | Peer, Operator | Job, Cuts}, // P12; a parent's request has answered for its children
+
+	// P15. It can appear during an operation, so it binds commands too. A raw command may be a start, and a new node would not be kept off.
+	{[]Kind{KeptOff}, Own | Second | Peer | Parent, anybody | Finishing, Starts},
+	{[]Kind{KeptOff}, Own | Second | Peer | Parent, Requests, beginsWork | MayCrash},
+	{[]Kind{KeptOff}, Own, Requests, Resumes | Forgets},
 
 	// I3 and I4. These bind commands too, because a flow cannot finish on another machine. A clean-up may still call Neutron.
 	// So may the undoing of a VIF's change, which would otherwise fail and lock the node again and again.

@@ -60,12 +60,18 @@ type JobSpec struct {
 	OnlySeen    bool `json:",omitzero"`  // nobody has stated ExpectInUse: it counts the instances that a client has seen; from cluster version 8 on
 
 	DefaultPace bool `json:",omitzero"` // its creator has set no pace, so its work decides
+	KeepsOff    bool `json:",omitzero"` // a power-off with keep_off (P15); from cluster version 8 on
 
 	WaveCheck WaveCheck `json:",omitempty"` // from cluster version 8 on
 }
 
 // UpdatesFirmware reports whether the job has the verb JobFirmware in the API.
 func (s *JobSpec) UpdatesFirmware() bool { return s.Verb == JobProvision && s.Target == JobFirmware }
+
+// RestoresPower reports whether the job ends what KeepsOff has begun.
+func (s *JobSpec) RestoresPower() bool {
+	return s.Verb == JobPower && s.Target == string(node.PowerRestore)
+}
 
 // ReturnsFreeNodes reports whether the job's manual cleaning may take an available node, which it then returns (F3).
 func (s *JobSpec) ReturnsFreeNodes() bool { return s.UpdatesFirmware() }

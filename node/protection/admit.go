@@ -50,10 +50,12 @@ func Obstacles(f *node.Facts, n *node.Node, m node.Msg, plan *flowplan.Plan, fro
 
 // Unaccepted returns the obstacles whose risk a request has not accepted.
 func Unaccepted(m node.Msg, obstacles []Protection) []Protection {
-	if power, _ := m.(node.SetPower); !power.BreaksUpdate {
-		return obstacles
-	}
-	return slices.DeleteFunc(obstacles, func(p Protection) bool { return p.Kind == gate.OtherUpdate })
+	power, _ := m.(node.SetPower)
+	keep, abortsInstaller := m.(node.KeepOff)
+	breaksUpdate := power.BreaksUpdate || keep.BreaksUpdate
+	return slices.DeleteFunc(obstacles, func(p Protection) bool {
+		return map[gate.Kind]bool{gate.OtherUpdate: breaksUpdate, gate.InstallerEnds: abortsInstaller}[p.Kind]
+	})
 }
 
 // Admit asks the gate about an effect of the node's open operation. A permit needs the pass.

@@ -52,6 +52,9 @@ func gather(f *node.Facts, n *node.Node, acts gate.Acts) []Protection {
 	}
 	for _, parent := range node.Feeders(f.Kin, n) {
 		all = appendGoesOff(f, all, parent, gate.Parent)
+		if parent.KeptOff != nil {
+			all = append(all, Protection{Kind: gate.KeptOff, Via: gate.Parent, Of: parent})
+		}
 		if parent.InstallerMayRun() {
 			all = append(all, Protection{Kind: gate.InstallerRuns, Via: gate.Parent, Of: parent})
 		}
@@ -72,6 +75,7 @@ func AppendMarks(all []Protection, n *node.Node, via gate.Relation) []Protection
 	stage, busy := firmwareStage(n)
 	mark(stage, busy)
 	mark(gate.OtherUpdate, n.SeesOtherWrite())
+	mark(gate.KeptOff, n.KeptOff != nil)
 	mark(gate.Quarantined, n.Quarantined != "")
 	mark(gate.WrongMachine, n.WrongMachine() && !n.OtherMachine().Tolerated)
 	mark(gate.NewMachine, n.WrongMachine() && n.OtherMachine().Tolerated)

@@ -11,7 +11,10 @@ import (
 // commit ends a step that writes the node. A rule changes only what its message is about, and these stages add what follows from
 // that. Each stage reads what those before it have settled, so a new adjustment goes into the first stage that has all it reads.
 func (s *step) commit() (node.Decision, error) {
-	if s.withholds() { // L6: the decision changes, and comes here again
+	if s.old != nil && s.n.KeptOff != nil && s.pursueOff() { // P15: the decision changes, and comes here again
+		return s.interruptFlow()
+	}
+	if s.withholds() { // L6: likewise
 		return s.withhold()
 	}
 

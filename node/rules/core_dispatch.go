@@ -50,6 +50,12 @@ func (s *step) dispatch() (node.Decision, error) {
 		return s.onInstallerSign(m)
 	case node.SSHSeen:
 		return s.onSSHSeen(m)
+	case node.KeepOff:
+		return s.onKeepOff(m)
+	case node.RepeatOff:
+		return s.onRepeatOff()
+	case node.RestorePower:
+		return s.onRestorePower(m)
 	case node.LoginRefused:
 		return s.onLoginRefused(m)
 	case node.Lookup:

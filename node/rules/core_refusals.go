@@ -24,6 +24,7 @@ var firm = []struct {
 	beforeLock bool // it answers at once, instead of waiting for the node's operation
 }{
 	{gate.Flashing.About().Kinds, node.Conflict, false},
+	{[]gate.Kind{gate.KeptOff}, node.Conflict, true},
 	{[]gate.Kind{gate.Maintenance}, node.Invalid, false},
 	{[]gate.Kind{gate.Protected}, node.Forbidden, true},
 	{[]gate.Kind{gate.Enrolled}, node.Invalid, true},
@@ -98,6 +99,8 @@ func (s *step) ownWords(kind gate.Kind) string {
 		return inMaintenance(s.msg.MsgName(), n).Text
 	case kind == gate.Protected:
 		return protectedText(n, s.msg)
+	case kind == gate.KeptOff:
+		return fmt.Sprintf(`Node %[1]s is kept off for the reason %[2]q, until an operator runs "ferrite node power restore %[1]s".`, n.UUID, n.KeptOff.Reason)
 	case kind == gate.Retired:
 		return fmt.Sprintf("Node %s is retired, so it is not put back into service. Unset retired first.", n.UUID)
 	case kind == gate.NoPowerOff && switches:

@@ -97,6 +97,9 @@ func (s *step) proceed() (node.Decision, error) {
 			s.next(s.nextStep(i))
 			return s.commit()
 		}
+		if yieldsToStop(s.n) && len(i.Steps) > 1 && s.bmcWork().MayEndAfterStep(i) { // P15: the next step may write firmware
+			return s.interruptFlow()
+		}
 		if i.Stop && s.bmcWork().MayEndAfterStep(i) {
 			return s.stopped(i)
 		}

@@ -116,6 +116,8 @@ func (s *step) leaveRamdisk(from node.State, i *node.Intent, cut bool) {
 	bmcWorks := i.Switches() == "" && s.env.Facts.PowerInvalid == "" // one that has just failed would fail again and overwrite last_error
 	useBMC := s.bmcWork().MayPowerOffAfter(i) && !untouched && bmcWorks
 	bySettings := off != nil && off(&s.env.Policy) && !i.Stop
+	stopIsDue := n.KeptOff != nil && n.KeptOff.Stage == node.OffDue
+	cut = cut || stopIsDue && !serves // P15: it does not wait for the clean-up
 	wanted := cut || bySettings || strandsInstaller(n, i, s.env.Facts.Drivers)
 	canGoOff := n.PowerState == node.PowerOn && !n.DisablePowerOff
 	powerOff := useBMC && wanted && canGoOff

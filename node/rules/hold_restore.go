@@ -69,6 +69,9 @@ func (s *step) distrust(how string) (node.Decision, error) {
 	n := s.n
 	belief.Restored(n)
 	n.Check = node.Check{}
+	if n.KeptOff != nil {
+		n.KeptOff.Outdated = true
+	}
 	s.distrustAgent()
 	s.distrustErasure()
 	forgetReturn(n)

@@ -46,13 +46,15 @@ func (s *step) onSetPower(m node.SetPower) (node.Decision, error) {
 		refusal.Text += n.WayToPower(m.Target)
 		return s.d, refusal
 	}
-	if err := s.locked(op); err != nil {
+	cuts := m.Target == node.PowerOff || m.ForceAfter > 0
+	overrules := cuts && s.overrulesShutdown(m.ForceAfter)
+	if err := s.locked(op); err != nil && !overrules {
 		return s.d, err
 	}
 	if r := s.env.Facts.PowerInvalid; r != "" {
 		return s.d, node.Refuse(op, n, node.Invalid, "%s", r)
 	}
-	if !slices.Contains(s.env.Facts.PowerTargets, m.Target) {
+	if m.ForceAfter == 0 && !slices.Contains(s.env.Facts.PowerTargets, m.Target) {
 		return s.d, node.Refuse(op, n, node.Invalid, "The power interface %q of node %s does not support %q; it supports %s.", n.Interfaces["power"], n.UUID, m.Target, prose.OneOf(s.env.Facts.PowerTargets))
 	}
 	if m.Target == node.SoftRebooting && n.DisablePowerOff && !s.env.Facts.Drivers.Of(n, "power").SoftReset {
@@ -63,7 +65,14 @@ func (s *step) onSetPower(m node.SetPower) (node.Decision, error) {
 	}
 	n.LastError = ""
 	interruptInstaller(n, m.Target)
-	s.openPower(m.Target, m.Timeout, false)
+	if overrules {
+		s.dropPowerAction("a power-off by " + by(s.env.Meta.By) + " takes its place")
+	}
+	if m.ForceAfter > 0 {
+		s.openPowerOff(m.ForceAfter)
+	} else {
+		s.openPower(m.Target, m.Timeout, false)
+	}
 	n.Intent.SparesUpdate = s.env.Facts.SparesUpdates && !m.BreaksUpdate && m.For == "" // a parent's request has answered for its children
 	n.Intent.BreaksUpdate = s.env.Facts.SparesUpdates && m.BreaksUpdate
 	n.Intent.LeavesOff = s.env.Facts.SparesRepairs && s.env.Meta.Batch && m.Target.IsReboot()
@@ -86,7 +95,7 @@ func (s *step) openPower(target node.PowerState, timeout time.Duration, sync boo
 	n.TargetPowerState = target.Final()
 	belief.Requested(&s.env, n, target.Final())
 	keepsError := n.ProvisionState.Row().Failure || sync && s.hasFreshError()
-	if !keepsError {
+	if !keepsError && n.KeptOff == nil { // it may say which start was refused
 		n.LastError = ""
 	}
 	if !sync {
@@ -95,6 +104,9 @@ func (s *step) openPower(target node.PowerState, timeout time.Duration, sync boo
 	agent := startsAgent(s.env.Facts.Wiring, n, target) // its boot device may be a CD
 	steps := s.withRenewal(target, s.powerSteps(target))
 	s.begin(node.Intent{Verb: node.VerbPower, Phase: s.firstPhase(target), Target: target, Timeout: timeout, Sync: sync, Steps: steps, Agent: agent})
+	if k := n.KeptOff; k != nil && !sync {
+		n.Intent.SparesUpdate, n.Intent.BreaksUpdate = !k.BreaksUpdate, k.BreaksUpdate
+	}
 }
 
 // firstPhase returns the first phase for a power target; a reboot continues with phaseOn.
@@ -119,7 +131,7 @@ func (s *step) firstPhase(target node.PowerState) string {
 
 func (s *step) powerPhase(i *node.Intent) node.Effect {
 	if !preparesPower(i) {
-		return powerEffect(i.Target, i.Phase, i.Timeout)
+		return powerEffect(i.Target, i.Phase, s.timeLeft(i))
 	}
 	e := s.nextStep(i)
 	e.Phase = i.Phase // the action begins with this phase when the steps have ended
@@ -175,7 +187,10 @@ func (s *step) powerDone(m node.Done) (node.Decision, error) {
 	target, off := i.Target, i.Phase == phaseOff || i.Phase == phaseSoftOff
 	s.powerChanged(m)
 	s.noteSoftReboot(m)
+	s.noteOffOutcome(m)
 	switch {
+	case i.Forces && (m.ReadErr != "" || m.Err != ""):
+		s.forceOff(m)
 	case m.OtherWay && otherWay(n) != "":
 		s.next(powerEffect(target, otherWay(n), i.Timeout))
 	case m.ReadErr != "":
@@ -196,7 +211,8 @@ func (s *step) powerDone(m node.Done) (node.Decision, error) {
 	case i.Phase == phaseReset:
 		s.next(powerEffect(target, phaseResetWait, i.Timeout))
 	default:
-		if m.Already && !target.IsReboot() && !i.Sync {
+		automatic := i.Sync || n.KeptOff != nil
+		if m.Already && !target.IsReboot() && !automatic {
 			n.LastError = ""
 		}
 		if n.TargetPowerState == node.PowerOn && !m.Already {
@@ -230,7 +246,11 @@ func (s *step) powerChanged(m node.Done) {
 // powerFailed ends a power action: no maintenance (spec power.md section 2 row 10, section 11).
 func (s *step) powerFailed(target node.PowerState, text string) {
 	s.n.TargetPowerState = ""
-	s.fail("conductor", "%s", text)
+	note := node.NoNote
+	if s.n.Intent.Restores {
+		note = node.NoteNotRestored
+	}
+	s.failWith(note, "conductor", text)
 	s.closePower()
 	s.notice(node.Notice{Action: "power_set", Status: node.Failure, ToPower: target})
 }

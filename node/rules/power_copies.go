@@ -50,6 +50,9 @@ func switchesTo(i *node.Intent) node.PowerState {
 func (s *step) lingers(was *node.Intent, state node.PowerState) time.Duration {
 	whole := belief.HoldTime(&s.env)
 	done, answered := s.msg.(node.Done)
+	if !answered && awaitsShutdown(was) && s.mine(was.Owner) { // its command was sent at the beginning of the phase
+		return min(whole, whole+s.env.Policy.ChangeTimeout-s.env.Since(was.Phased))
+	}
 	if !answered { // a takeover or a release
 		resumes := slices.ContainsFunc(s.d.Effects, func(e node.Effect) bool { return e.Again })
 		mayHaveRepeated := s.env.Since(was.Phased) >= s.env.Policy.ChangeTimeout/2

@@ -59,6 +59,10 @@ func (s *step) takeReading(m node.SyncSample) (changed bool) {
 		s.n.Refused = nil
 	}
 
+	if s.n.KeptOff != nil && s.n.Maintenance {
+		return s.watchKeptOff(m)
+	}
+
 	verdict := belief.Judge(&s.env, s.n, m)
 	s.heed(verdict.Suspicion)
 

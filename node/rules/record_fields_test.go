@@ -29,7 +29,7 @@ var fieldLives = map[fieldLife]string{
 		RaidConfig TargetRaidConfig AllocationUUID CreatedAt ProvisionUpdatedAt InspectionStartedAt
 		InspectionFinishedAt Guard Installer`,
 
-	{"shown", "forgotten"}: `TargetPowerState`,
+	{"shown", "forgotten"}: `TargetPowerState KeptOff`, // of KeptOff, only that the machine may be cut
 
 	{"inner", "kept"}: `Unproven ConsoleWanted ConsoleError UpdatedAt Owner Paused Refused Resolved Shared MayGoOffTill
 		TimelineSeq Outer Fenced Quarantined Unread Suspect Reinstalls ProvisionalDeploy ErrorNote Machine

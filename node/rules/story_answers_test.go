@@ -175,6 +175,7 @@ var marks = map[string]func(*node.Node) bool{
 	"maintenance":       func(n *node.Node) bool { n.Maintenance = true; return true },
 	"retired":           func(n *node.Node) bool { n.Retired = true; return n.ProvisionState != node.Available },
 	"disable_power_off": func(n *node.Node) bool { n.DisablePowerOff = true; return true },
+	"kept off":          func(n *node.Node) bool { n.KeptOff = &node.KeptOff{Reason: "heat", Stage: node.OffDone}; return true },
 	"quarantined":       func(n *node.Node) bool { n.Quarantined = "a panic"; return true },
 	"not read":          func(n *node.Node) bool { n.Unread = true; return n.ProvisionState == node.Available },
 	"may be in use":     func(n *node.Node) bool { n.Maintenance, n.Suspect = true, true; return n.ProvisionState != node.Active },

@@ -75,7 +75,7 @@ func message(t *testing.T, name string, f map[string]any) node.Msg {
 		&node.SetConsole{}, &node.SetTraits{}, &node.Release{}, &node.Activated{}, &node.GetBootDevice{},
 		&node.AttachMedia{}, &node.DetachMedia{}, &node.SetIndicator{}, &node.SetBootMode{}, &node.SetSecureBoot{},
 		&node.CallVendor{}, &node.Identify{}, &node.ProvePassword{}, &node.SetBMCPassword{}, &node.Lookup{}, &node.Heartbeat{}, &node.ContinueInspection{}, &node.BootProgress{}, &node.RunChildStep{}, &node.InstallerSign{},
-		&node.ChangeVIF{}, &node.RepeatCleanUp{}, &node.RestoreLine{},
+		&node.ChangeVIF{}, &node.RepeatCleanUp{}, &node.RestoreLine{}, &node.KeepOff{}, &node.RestorePower{}, &node.RepeatOff{},
 	} {
 		if m.MsgName() != name {
 			continue

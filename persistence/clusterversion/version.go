@@ -93,7 +93,13 @@ var Erasures = Feature{Name: "recording erasures", Needs: V8}
 var DeploymentLessees = Feature{Name: "naming the lessee of a deployment", Needs: V8}
 
 // features are those that need more than the Floor.
-var features = []Feature{BMCMACs, SelfOffs, WaveChecks, SignOuts, UnstatedCount, BrokenUpdates, ErrorTimes, RenameTimes, KeyedRefusals, DeploymentURLs, LateCopies, KeptPasswords, PasswordDemands, SparedRepairs, Erasures, DeploymentLessees}
+var features = []Feature{BMCMACs, FleetStops, SelfOffs, WaveChecks, SignOuts, UnstatedCount, BrokenUpdates, ErrorTimes, RenameTimes, KeyedRefusals, DeploymentURLs, LateCopies, KeptPasswords, PasswordDemands, SparedRepairs, Erasures, DeploymentLessees}
+
+// FleetStops stores that a machine is kept off, and that a shutdown ends in a power cut. A member of 0.9.0 would drop both, and start the
+// machine. A restore keeps it from being started, but cuts it only once it has been seen off again, or after a new request.
+var FleetStops = Feature{Name: "keeping a machine off, or forcing it off after a time", Needs: V8}
+
+// features are those that need more than the Floor.
 
 // Has reports whether a cluster of this version may use a feature.
 func (v Version) Has(f Feature) bool { return v >= f.Needs }

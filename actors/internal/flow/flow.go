@@ -76,7 +76,7 @@ func (c *Control) QueueOutcome(ctx context.Context, line fair.Line, n *node.Node
 // QueueRequest waits for a slot if the request needs one. Requests hold a connection, so they do not queue behind the outcomes.
 func (c *Control) QueueRequest(ctx context.Context, line fair.Line, uuid string, m node.Msg) (leave func()) {
 	switch m := m.(type) {
-	case node.SetPower:
+	case node.SetPower, node.KeepOff:
 		c.powerCalls.Add(1)
 		return func() { c.powerCalls.Add(-1); c.powerAnswers.Add(1) }
 	case node.Lookup, node.Heartbeat, node.BootProgress:

@@ -92,6 +92,14 @@ func (r *Runner) On(n *node.Node, acts gate.Acts, admit Admit) *Op {
 	return &Op{r: r, n: n, acts: acts, admit: admit, clock: Clock(r.Driver(n, "power"), queuetime.Longest)}
 }
 
+// Until makes the end of ctx, which derives from Runner.Waits, count like a shutdown.
+func (o *Op) Until(ctx context.Context) *Op {
+	r := *o.r
+	r.Waits = ctx
+	o.r = &r
+	return o
+}
+
 // Clock returns the clock for work that may wait in a driver's queue for some time, or nil if it has no queue.
 func Clock(d *bmc.Driver, most time.Duration) *queuetime.Clock {
 	if d == nil || !d.Caps.Queues {

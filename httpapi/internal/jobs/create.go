@@ -129,7 +129,10 @@ func (w *work) admit(job *inventory.Job, targets []inventory.JobTarget, args map
 		return nil, err
 	}
 
-	job.Spec = w.spec // what is counted below does not change what w plans
+	job.Spec = w.spec    // what is counted below does not change what w plans
+	if w.spec.KeepsOff { // P15: it is meant for whatever runs, so no count and no plan binds it
+		args, w.c.AsOf = node.Without(args, "expect_in_use"), nil
+	}
 	wanted := hardware.UpdateOf(w.spec, w.body)
 	if wanted.Version() != "" {
 		job.Spec.WantVersion()
@@ -148,7 +151,7 @@ func (w *work) admit(job *inventory.Job, targets []inventory.JobTarget, args map
 	if err := w.checkShown(job.Spec, targets); err != nil {
 		return nil, err
 	}
-	return &Draft{job, w.body, arrange(w.c, &job.Spec, targets)}, nil
+	return &Draft{job, w.body, w.orderFamilies(arrange(w.c, &job.Spec, targets))}, nil
 }
 
 // checkShown refuses a job that would harm an instance that is newer than its creator's plan. It follows the count of machines in use,

@@ -9,7 +9,6 @@
 package jobs
 
 import (
-	"context"
 	"fmt"
 	"log/slog"
 
@@ -22,7 +21,6 @@ import (
 	"ferrite/node/inventory/hardware"
 	"ferrite/node/inventory/health"
 	"ferrite/node/rootdevice"
-	"ferrite/persistence/clusterversion"
 )
 
 // Service is what jobs need of their conductor. httpapi.Config describes the fields of the same names.
@@ -34,11 +32,8 @@ type Service struct {
 
 	Jobs      Store
 	Baselines baselinejob.Source
-	Versions  interface {
-		Has(clusterversion.Feature) bool
-		Require(context.Context, clusterversion.Feature) error
-	}
-	Problems interface {
+	Versions  ops.Versions
+	Problems  interface {
 		OpenProblems(*node.Node) []health.Problem
 	}
 
@@ -55,6 +50,7 @@ type Service struct {
 
 // Store reads what is stored of a job; bulk.Jobs implements it and documents the methods.
 type Store interface {
+	List() []*inventory.Job
 	Get(id string) (*inventory.Job, bool)
 	Body(id string) (string, bool)
 	Results(job *inventory.Job, from, limit int, states ...inventory.ItemState) ([]inventory.JobResult, error)

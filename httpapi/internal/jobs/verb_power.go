@@ -22,13 +22,15 @@ import (
 )
 
 func powerBody(target string, args map[string]any, _ any) (any, error) {
-	if !slices.Contains(ops.PowerTargets, node.PowerState(target)) {
+	if !slices.Contains(ops.AllPowerTargets, node.PowerState(target)) {
 		return nil, invalid("Invalid target: wanted one of %s, found %.80q", prose.OneOf(ops.PowerTargets), target)
 	}
+	_, err := ops.ParseStop(node.PowerState(target), args)
 	return node.With(args, "target", target), cmp.Or(
 		param.Only(args, ops.PowerArgs...),
 		param.Int(args, "timeout", 1, param.MaxSeconds, new(int)),
 		param.Bool(args, ops.BrokenUpdateArg, new(bool)),
+		err,
 	)
 }
 
@@ -51,6 +53,9 @@ func sendPower(r nodeRequest, n *node.Node) error {
 	if err != nil {
 		return err
 	}
+	if r.spec.RestoresPower() && n.KeptOff == nil {
+		return errUnchanged
+	}
 	return r.c.SetPower(r.ctx, n, node.PowerState(target), args)
 }
 
@@ -61,6 +66,13 @@ func isBatch(spec inventory.JobSpec, nodes int, retries bool) bool {
 }
 
 func (w work) ofPower(n *node.Node) (loss.Loss, error) {
+	if w.spec.KeepsOff {
+		return w.ofKeepOff(n), nil
+	}
+	if w.spec.RestoresPower() {
+		return w.ofRestore(n), nil
+	}
+
 	target := w.power.Target
 	l := w.ofCommand(n, w.power)
 	if l.Refusal == "" && n.StateRefusesPower() { // the gate answers first

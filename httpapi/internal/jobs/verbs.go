@@ -9,6 +9,7 @@ import (
 	"slices"
 
 	"ferrite/httpapi/internal/loss"
+	"ferrite/httpapi/internal/ops"
 	"ferrite/httpapi/internal/param"
 	"ferrite/httpapi/policy"
 	"ferrite/internal/text/prose"
@@ -96,6 +97,7 @@ func parseAction(spec *inventory.JobSpec, in map[string]any) (body string, err e
 		return "", invalid("Invalid args: wanted an object.")
 	}
 	value, err := verb.body(spec.Target, args, in["patch"])
+	spec.KeepsOff = spec.Verb == inventory.JobPower && args[ops.KeepOffArg] != nil
 	if spec.Verb == inventory.JobFirmware || spec.Verb == inventory.JobBaseline { // a bad image must not reach a second machine
 		spec.Verb, spec.Target, spec.WaveSize, spec.MaxFailures = inventory.JobProvision, inventory.JobFirmware, 1, 0
 	}

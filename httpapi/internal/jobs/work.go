@@ -86,7 +86,7 @@ func (w work) authorize() error {
 			return err
 		}
 	}
-	return nil
+	return w.allowStop()
 }
 
 // checkCalls refuses a job with a request that the access rules of the caller's token do not allow (J4). The rules never change, so they

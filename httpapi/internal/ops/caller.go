@@ -38,9 +38,7 @@ type Site struct {
 	Lookups   selector.Lookups
 	Drift     Drift // nil = there are no baselines
 	Audit     *slog.Logger
-	Versions  interface {
-		Require(context.Context, clusterversion.Feature) error
-	}
+	Versions  Versions // nil = the cluster has the newest version
 
 	Obstacles  func(policy.Principal) *obstacle.Viewer
 	AutoCleans func(*node.Node) bool
@@ -60,6 +58,12 @@ type Members interface {
 	OwnerOf(*node.Node) string
 	Served(*node.Node) error
 	Self() string
+}
+
+// Versions says which features the cluster may use.
+type Versions interface {
+	Has(clusterversion.Feature) bool
+	Require(context.Context, clusterversion.Feature) error
 }
 
 // Commands hands a message to its node's owner.

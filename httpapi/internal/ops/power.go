@@ -18,11 +18,14 @@ import (
 // PowerTargets are the targets of PUT states/power.
 var PowerTargets = []node.PowerState{node.PowerOn, node.PowerOff, node.Rebooting, node.SoftPowerOff, node.SoftRebooting}
 
+// AllPowerTargets has Ferrite's own too.
+var AllPowerTargets = append(slices.Clone(PowerTargets), node.PowerRestore)
+
 // BrokenUpdateArg lets a power request cut another tool's firmware write (P12).
 const BrokenUpdateArg = "allow_broken_update"
 
 // PowerArgs are the arguments of a power request besides its target.
-var PowerArgs = []string{"timeout", BrokenUpdateArg}
+var PowerArgs = []string{"timeout", BrokenUpdateArg, KeepOffArg, ForceAfterArg}
 
 // SetPower checks version and form, in the order of spec power.md section 1 rows 3 to 5; package node checks the rest.
 func (c Caller) SetPower(ctx context.Context, n *node.Node, target node.PowerState, args map[string]any) (err error) {
@@ -43,13 +46,20 @@ func (c Caller) SetPower(ctx context.Context, n *node.Node, target node.PowerSta
 		return invalid("timeout has to be an integer of 1 or more seconds, found %s", wire.Shown(limit))
 	}
 	m := node.SetPower{Target: target, Timeout: time.Duration(timeout) * time.Second, FailFlow: c.failsFlows()}
-	if !slices.Contains(PowerTargets, target) {
+	if !slices.Contains(AllPowerTargets, target) {
 		return invalid("Invalid power state '%s': wanted one of %s.", wire.Shown(string(target)), prose.OneOf(PowerTargets))
 	}
 	if err := param.Bool(args, BrokenUpdateArg, &m.BreaksUpdate); err != nil {
 		return err
 	}
-	return c.Command(ctx, n, m)
+	stop, err := ParseStop(target, args)
+	if err != nil {
+		return err
+	}
+	if err := c.AllowStop(ctx, stop); err != nil {
+		return err
+	}
+	return c.Command(ctx, n, stop.Message(m))
 }
 
 // wholeSeconds reads a number of seconds; a fraction is cut off (spec power.md section 12).

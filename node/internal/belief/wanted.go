@@ -15,9 +15,12 @@ func rememberRunning(n *node.Node) {
 	}
 }
 
+// RanBeforeStop notes a machine that ran until it was kept off, and cannot be started now (P15).
+func RanBeforeStop(n *node.Node) { n.WantedPower = node.PowerOn }
+
 func settleWanted(old, n *node.Node) {
 	switch {
-	case !n.InUse(), n.InFlow(), asksOff(n):
+	case !n.InUse(), n.InFlow(), asksOff(n), n.KeptOff != nil:
 		n.WantedPower = ""
 	case asksOff(old) && n.PowerState != node.PowerOff:
 		n.WantedPower = node.PowerOff

@@ -34,6 +34,8 @@ func (f Failure) Next(n *node.Node) Step {
 		return ofState(n)
 	case f.Status == http.StatusForbidden: // neither a role nor a protection depends on the state
 		return Step{}
+	case n.KeptOff != nil && f.Status != http.StatusBadRequest: // its obstacle says more than its state
+		return Step{}
 	case f.Verb != inventory.JobProvision:
 		return f.afterCommand(n)
 	case f.Status == http.StatusConflict && n.Reservation() != "":

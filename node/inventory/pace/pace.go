@@ -62,7 +62,7 @@ func For(verb, target string) Pace {
 
 func forPower(target node.PowerState) Pace {
 	switch target {
-	case node.PowerOn:
+	case node.PowerOn, node.PowerRestore:
 		return Pace{Window: Usual, Wide: true, PerSubnet: startsPerSubnet, Widest: Most}
 	case node.PowerOff, node.SoftPowerOff: // a cooling failure leaves no time
 		return Pace{Window: Usual, Release: AtAcceptance, Wide: true}

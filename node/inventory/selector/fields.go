@@ -69,6 +69,8 @@ var fields = []Field{
 	},
 	{Name: "fault", Title: "Fault", text: func(n *node.Node) string { return n.Fault }, allowed: faults},
 	{Name: "stayed_off", Title: "Stayed off", text: func(n *node.Node) string { return strconv.FormatBool(n.StayedOff()) }, normalize: strings.ToLower, allowed: truths},
+	{Name: "kept_off", Title: "Kept off", text: func(n *node.Node) string { return strconv.FormatBool(n.KeptOff != nil) }, normalize: strings.ToLower, allowed: truths},
+	{Name: "kept_off_reason", Title: "Why kept off", text: keptOffReason},
 	{Name: "restore_hold", Title: "Held by a restore", text: func(n *node.Node) string { return string(n.RestoreHold()) }, allowed: restoreHolds},
 	{Name: "last_error", Title: "Last error", Rule: "node:get:last_error", text: func(n *node.Node) string { return redact.URLSecrets(n.LastError) }},
 	{Name: "target_provision_state", Title: "Target state", text: func(n *node.Node) string { return string(n.TargetProvisionState) }, allowed: append(states(), "")},
@@ -102,6 +104,13 @@ func erasedAt(n *node.Node) string {
 		return at.UTC().Format(time.RFC3339)
 	}
 	return ""
+}
+
+func keptOffReason(n *node.Node) string {
+	if n.KeptOff == nil {
+		return ""
+	}
+	return redact.URLSecrets(n.KeptOff.Reason)
 }
 
 func states() (all []string) {

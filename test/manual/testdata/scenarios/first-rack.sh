@@ -58,7 +58,7 @@ says '^  copied: ' ferrite doubt show
 @run BACKUP.md ferrite doubt
 says '^There is no doubt' ferrite doubt show
 @run POWER-CUT.md
-@edit ferrite node power => says 'no node matches' fails ferrite node power
+@edit ferrite node power on => says 'no node matches' fails ferrite node power on
 
 dpkg --purge ferrite
 fails curl --insecure https://10.0.0.1:6385/healthz

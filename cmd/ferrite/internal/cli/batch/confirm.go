@@ -23,6 +23,7 @@ import (
 func (m *Runner) confirm(c *cobra.Command, what string, names []string) error {
 	j := &m.job
 	order := consent.Order{What: what, Verb: j.request.Verb, Target: j.request.Target, Names: names, Selected: Selects(c)}
+	order.Urgent = j.request.Args["keep_off"] != nil
 	if order.Verb == "delete" { // a node that refuses now may accept by the time of the answer
 		order.Question = m.Question
 	}

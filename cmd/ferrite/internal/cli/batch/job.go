@@ -38,6 +38,7 @@ type jobFlags struct {
 	fanout         int // 0 = not given
 	dryRun, detach bool
 	required       bool // a flag was given that only a job can honor
+	preferred      bool // see PreferJob
 
 	api      *client.Client // nil = the command has neither a job nor a plan
 	request  client.JobRequest
@@ -122,7 +123,7 @@ func (m *Runner) UsesJob(names []string) bool {
 	if m.job.api == nil || m.job.never {
 		return false
 	}
-	return m.job.required || len(names) > ManyNodes && !m.watch
+	return m.job.required || m.job.preferred || len(names) > ManyNodes && !m.watch
 }
 
 // asJob runs the change as a bulk job. If it returns false and no error, nothing has been changed and the caller sends the requests.

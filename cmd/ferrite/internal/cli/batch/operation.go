@@ -39,6 +39,20 @@ func (m *Runner) Offer(api *client.Client, o Operation) {
 	j.never = o.Job == nil
 }
 
+// PreferJob has the offered job run and awaited for any number of nodes, because its results say more than single requests do.
+// ended is as in Operation, and may be nil.
+func (m *Runner) PreferJob(ended func(name string, unchanged bool, err error) (string, error)) {
+	m.Wait = true
+	m.job.preferred = true
+	m.job.operation.Ended = ended
+}
+
+// noteMark separates a success from the sentences that explain it.
+const noteMark = "; note: "
+
+// WithNote returns such an outcome. NODE in the note stands for its nodes.
+func WithNote(end, note string) string { return end + noteMark + note }
+
 // InsistsOnJob reports whether a flag was given for which nothing can stand in.
 func (m *Runner) InsistsOnJob() bool { return m.job.detach || m.job.expected.stated != nil }
 

@@ -231,7 +231,11 @@ func (m *Runner) printEnds(c *cobra.Command, ends map[string][]string) {
 	slices.Sort(good)
 	slices.Sort(bad)
 	for _, end := range good {
-		fmt.Fprintf(out, "%s: %s\n", colour.Paint(ui.Green, ui.Plain(cmp.Or(m.Labels[end], end))), ui.Plain(hostrange.Fold(ends[end])))
+		label, note, hasNote := strings.Cut(end, noteMark)
+		fmt.Fprintf(out, "%s: %s\n", colour.Paint(ui.Green, ui.Plain(cmp.Or(m.Labels[label], label))), ui.Plain(hostrange.Fold(ends[end])))
+		if hasNote {
+			fmt.Fprintf(out, "  %s\n", withNodes(strings.ReplaceAll(ui.Plain(note), "NODE", nodeMark), ends[end]))
+		}
 	}
 	for _, end := range bad {
 		cause, details := splitFailure(ui.Plain(strings.TrimPrefix(end, failure)))

@@ -40,6 +40,7 @@ type Order struct {
 	Names        []string // of the nodes
 	Selected     bool     // a selector has found them, so the user may not know which they are
 	Question     string   // for a person, even if the plan needs no consent; "" = none
+	Urgent       bool     // one answer is enough, however the nodes change meanwhile
 	Plan         func(context.Context) (*client.Plan, error)
 }
 
@@ -111,6 +112,9 @@ func (o Order) ask(c *cobra.Command) (Given, error) {
 		fmt.Fprint(log, describe(plan, false))
 		if err := cmdutil.Prompt(c, question(o.What, len(o.Names), plan)); err != nil {
 			return Given{}, err
+		}
+		if o.Urgent {
+			return Given{Typed: true, Asked: true}, nil
 		}
 		agreed = plan
 	}

@@ -1,0 +1,106 @@
+// Copyright 2026 The Ferrite Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package node
+
+import (
+	"context"
+	"strings"
+	"time"
+	"unicode/utf8"
+
+	"github.com/spf13/cobra"
+
+	"ferrite/client"
+	"ferrite/cmd/ferrite/internal/cli/batch"
+	"ferrite/cmd/ferrite/internal/cli/cmdutil"
+	"ferrite/internal/errcode"
+	"ferrite/node"
+)
+
+// stopFlags make a power-off an emergency stop.
+type stopFlags struct {
+	keepOff    string
+	forceAfter time.Duration
+}
+
+func (s *stopFlags) bind(c *cobra.Command) {
+	c.Flags().StringVar(&s.keepOff, "keep-off", "", "with off or soft-off: let nothing start the machines until restore, for this `reason`")
+	c.Flags().DurationVar(&s.forceAfter, "force-after", 0,
+		"with soft-off: cut the power of the systems that still run after this time (default: never, or with --keep-off after soft_power_off_timeout)")
+}
+
+func (s *stopFlags) check(c *cobra.Command, target node.PowerState) error {
+	given := c.Flags().Changed
+	keeps, forces := given("keep-off"), given("force-after")
+	length := utf8.RuneCountInString(strings.TrimSpace(s.keepOff))
+	switch {
+	case keeps && target.Final() != node.PowerOff:
+		return cmdutil.Usagef("--keep-off goes only with off and soft-off")
+	case keeps && (length == 0 || length > node.MaxKeepOffReason):
+		return cmdutil.Usagef("--keep-off: wanted a reason of 1 to %d characters, like 'cooling failure'", node.MaxKeepOffReason)
+	case keeps && strings.HasPrefix(s.keepOff, "--"):
+		return cmdutil.Usagef("--keep-off: wanted a reason, found the flag %.40q", s.keepOff)
+	case keeps && given("expect-in-use"):
+		return cmdutil.Usagef("--expect-in-use does not go with --keep-off, which stops whatever runs")
+	case forces && target != node.SoftPowerOff:
+		return cmdutil.Usagef("--force-after goes only with soft-off")
+	case forces && s.forceAfter <= 0:
+		return cmdutil.Usagef(`--force-after is %s: wanted a time like 2m, or "off" for no shutdown`, s.forceAfter)
+	case keeps && given("watch"):
+		return cmdutil.Usagef(`--watch does not go with --keep-off: use "ferrite node list --watch" beside it`)
+	default:
+		return nil
+	}
+}
+
+func (s *stopFlags) shutdown(target node.PowerState) client.Shutdown {
+	return client.Shutdown{Soft: target == node.SoftPowerOff, ForceAfter: s.forceAfter, KeepOff: s.keepOff}
+}
+
+// acceptedOnly sends the single requests that stand in for a job which the cluster refuses, as on a full disk.
+func acceptedOnly(m *batch.Runner, send func(context.Context, string) error) func(context.Context, string) (string, error) {
+	return func(ctx context.Context, name string) (string, error) {
+		return "accepted", cmdutil.Explain(m.Retry(ctx, true, func() error { return send(ctx, name) }), m.API)
+	}
+}
+
+func newPowerRestore(a *cmdutil.API) *cobra.Command {
+	m := &batch.Runner{API: a}
+	c := &cobra.Command{
+		Use: "restore TARGETS...", Short: "End --keep-off, and start the machines that ran",
+		Long: `End --keep-off, and start the machines that ran, at the pace of a power-on. It runs as a job, waits for its end,
+and needs the system scope.
+
+Machines in maintenance, and those whose work was interrupted, are left off and listed with the next step. Their protection
+ends too. The exit code is 1 if any start failed.`,
+		Example: "  ferrite node power restore --select kept_off=true\n" +
+			"  ferrite node power restore 'r07n[01-20]' --wave-size 5 --interval 30s",
+		RunE: a.Run(func(c *cobra.Command, api *client.Client, args []string) error {
+			names, err := m.Nodes(c, args)
+			if err != nil {
+				return err
+			}
+			m.OfferJob(api, client.JobRequest{Verb: "power", Target: client.PowerRestore}, string(node.PowerOn))
+			if !m.DryRun() {
+				m.PreferJob(restored)
+			}
+			return m.Run(c, "power restore", names, acceptedOnly(m, api.RestorePower))
+		}),
+	}
+	m.Bind(c)
+	m.BindJob(c)
+	return c
+}
+
+// restored words the result of one node.
+func restored(_ string, unchanged bool, err error) (string, error) {
+	switch {
+	case unchanged:
+		return "not kept off", nil
+	case errcode.Marked(err) == errcode.LeftOff:
+		return batch.WithNote("left off", err.Error()), nil
+	default:
+		return string(node.PowerOn), err
+	}
+}
