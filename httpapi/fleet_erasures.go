@@ -138,10 +138,15 @@ func (t targetSet) name(e *node.Erasure, n *node.Node) bool {
 
 // erasedNode returns a record's node. What the record knows stands in for one that is deleted, or hidden from the caller.
 func erasedNode(r *request, e *node.Erasure) *node.Node {
-	if n, found := r.s.cfg.Store.Node(e.NodeUUID); found && ops.Finds(r.who, n) {
+	n, found := r.s.cfg.Store.Node(e.NodeUUID)
+	if found && ops.Finds(r.who, n) {
 		return n
 	}
-	return &node.Node{UUID: e.NodeUUID, Name: e.NodeName, PlacedOwner: e.Owner, Hardware: &node.Summary{Serial: e.Serial}}
+	standIn := &node.Node{Name: e.NodeName, PlacedOwner: e.Owner, Hardware: &node.Summary{Serial: e.Serial}}
+	if !found { // by its UUID, a selector would reach the ports and problems of a hidden node
+		standIn.UUID = e.NodeUUID
+	}
+	return standIn
 }
 
 // erasureFor leaves out what a project may not read of its record: another project's instance, and what only the history would tell it.

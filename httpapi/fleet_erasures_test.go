@@ -4,12 +4,14 @@
 package httpapi_test
 
 import (
+	"log/slog"
 	"strings"
 	"testing"
 	"time"
 
 	"github.com/stretchr/testify/assert"
 
+	"ferrite/httpapi"
 	"ferrite/node"
 	"ferrite/persistence/erasures"
 )
@@ -62,4 +64,12 @@ func TestNamingALesseeNeedsTheRightToChangeIt(t *testing.T) {
 	assert.Contains(t, c.want(400, "POST", sharedDeploy, `{"image":"os","lessee":"red-id"}`, c.as(sysAdmin)).text, "remove that lessee")
 	c.want(400, "POST", sharedDeploy, `{"image":"os","lessee":"a\nb"}`, c.as(sysAdmin))
 	assert.Contains(t, c.want(400, "POST", "/v1/x/nodes/shared/rebuild", `{"lessee":"red-id"}`, c.as(sysAdmin)).text, "keeps the lessee")
+}
+
+func TestTheAuditLineNamesTheLesseeOfADeployment(t *testing.T) {
+	var audit strings.Builder
+	c := newImageCloud(t, func(c *httpapi.Config) { c.Audit = slog.New(slog.NewTextHandler(&audit, nil)) })
+	audit.Reset()
+	c.want(202, "POST", sharedDeploy, `{"image":"os","lessee":"green-id"}`, c.as(sysAdmin))
+	assert.Contains(t, audit.String(), "lessee=green-id")
 }

@@ -218,3 +218,39 @@ func TestALeaseEndsWithAFailedDeploymentsTeardown(t *testing.T) {
 		r.move(name, "deleted", "", "available", `"lessee":null`)
 	})
 }
+
+func TestRunbooksRebuildsAndServicesThatEraseLeaveRecords(t *testing.T) { // D6
+	slow.Costly(t)
+	onFakeClock(t, func(t *testing.T) {
+		r := newFlowRig(t, 1, nil)
+		u, name := newJobUser(t, r.c), r.inspected(0, []agents.Drive{localDrive("sda", "OS", 480)})
+		r.want(201, "POST", "runbooks", `{"name":"CUSTOM_WIPE","steps":[{"interface":"deploy","step":"erase_devices","args":{},"order":1}]}`)
+		r.want(204, "PUT", "nodes/"+name+"/traits/CUSTOM_WIPE", "")
+		r.move(name, "clean", `,"runbook":"CUSTOM_WIPE"`, "manageable")
+		u.lastErasure(1, "clean erased: OS erased", true)
+
+		r.move(r.withImage(name), "active", "", "active")
+		r.set(name, "/lessee", `"acme"`)
+		r.move(name, "rebuild", stepsOf("deploy", `deploy.erase_devices_metadata,"args":{},"priority":90`), "active")
+		require.Equal(t, "acme", u.lastErasure(2, "rebuild metadata only: OS metadata only", false).Former.Lessee)
+
+		r.move(name, "service", stepsOf("service", "deploy.erase_devices"), "service failed") // the stock agent does not offer it
+		require.Equal(t, "acme", u.lastErasure(3, "service failed: OS unconfirmed", false).Former.Lessee)
+	})
+}
+
+func TestErasuresAndLeasesWaitForTheClusterVersion(t *testing.T) { // L1
+	slow.Costly(t)
+	onFakeClock(t, func(t *testing.T) {
+		r := newFlowRig(t, 1, func(c *Config) {
+			cleansAutomatically(c)
+			c.Bounds.KeepOldFormats = true
+		})
+		u, name := newJobUser(t, r.c), r.free(0)
+		require.Empty(t, u.erasures(name))
+		require.Empty(t, u.selected("erased_at=*"))
+		r.install(409, name, client.Deployment{Image: r.url, Checksum: r.sum, Lessee: "acme"}, "naming the lessee")
+		r.want(409, "POST", "x/bulk", fmt.Sprintf(
+			`{"selector":"m0","verb":"provision","target":"active","args":{"deployment":{"image":%q,"checksum":%q,"lessee":"acme"}}}`, r.url, r.sum))
+	})
+}

@@ -32,7 +32,11 @@ function Result({ result }: { result: string }) {
 
 function describe({ operation, user, former }: Erasure): string {
   const instance = former?.instance_name ?? former?.instance_uuid;
-  const parts = [user ? `${operation} by ${user}` : operation, former?.lessee && `lessee ${former.lessee}`, instance && `instance ${instance}`];
+  const parts = [
+    user ? `${operation} by ${user}` : operation,
+    former?.lessee && `former lessee ${former.lessee}`,
+    instance && `instance ${instance}`,
+  ];
   return parts.filter(Boolean).join(", ");
 }
 
@@ -60,7 +64,9 @@ function Rows({ erasure }: { erasure: Erasure }) {
             <Result result={disk.result} />
           </td>
           <td class="wide">
-            {[disk.model, size(disk.bytes ?? 0), disk.result === "erased" && `method: ${disk.method ?? "not reported"}`].filter(Boolean).join(", ")}
+            {[disk.model, size(disk.bytes ?? 0), disk.result === "erased" && `method: ${disk.method ?? "not reported"}`]
+              .filter(Boolean)
+              .join(", ")}
           </td>
         </tr>
       ))}

@@ -27,7 +27,7 @@ var statusColours = map[string]string{"start": ui.Cyan, "end": ui.Green, "succes
 
 // eventLine formats a notification for display: time, subject, event and change.
 func eventLine(h notify.Heard, colour ui.Palette) string {
-	about := cmp.Or(ui.StringField(h.Data, "name"), ui.StringField(h.Data, "uuid"), ui.StringField(h.Data, "subnet"))
+	about := cmp.Or(ui.StringField(h.Data, "name"), ui.StringField(h.Data, "node_name"), ui.StringField(h.Data, "uuid"), ui.StringField(h.Data, "subnet"))
 	event := strings.TrimPrefix(strings.TrimPrefix(h.Event, "baremetal."), "ferrite.")
 	status := event[strings.LastIndex(event, ".")+1:]
 	line := fmt.Sprintf("%s  %-12s %s", colour.Paint(ui.Dim, h.At.Local().Format("15:04:05.000")), ui.Plain(about),
@@ -48,11 +48,12 @@ var eventDetails = map[string]func(d map[string]any) string{
 		}
 		return strings.TrimRight("on: "+ui.StringField(d, "maintenance_reason"), ": ")
 	},
-	"create": func(d map[string]any) string { return ui.StringField(d, "driver") + ui.StringField(d, "address") },
-	"end":    func(d map[string]any) string { return ui.StringField(d, "verb") + ": " + ui.StringField(d, "state") },
-	"down":   subnetDetail,
-	"late":   subnetDetail,
-	"up":     subnetDetail,
+	"create":  func(d map[string]any) string { return ui.StringField(d, "driver") + ui.StringField(d, "address") },
+	"end":     func(d map[string]any) string { return ui.StringField(d, "verb") + ": " + ui.StringField(d, "state") },
+	"erasure": func(d map[string]any) string { return ui.StringField(d, "result") },
+	"down":    subnetDetail,
+	"late":    subnetDetail,
+	"up":      subnetDetail,
 }
 
 // subnetDetail describes a rack that fails as a whole.

@@ -39,6 +39,10 @@ func TestEventLine(t *testing.T) {
 	if got, want := eventLine(notify.Heard{Event: "ferrite.bmc_subnet.down", At: at, Data: subnet}, false), "05:06:07.089  192.0.2.0/24 bmc_subnet.down                    9 of 24 BMCs fail: it is the network"; got != want {
 		t.Errorf("%q, wanted\n%q", got, want)
 	}
+	erasure := map[string]any{"uuid": "u", "node_name": "n1", "result": "partial"}
+	if got := eventLine(notify.Heard{Event: "ferrite.node.erasure", At: at, Data: erasure}, false); !strings.Contains(got, " n1 ") || !strings.HasSuffix(got, " partial") {
+		t.Errorf("an erasure reads %q", got)
+	}
 	if got := eventLine(notify.Heard{Event: "baremetal.node.power_set.error", At: at, Data: nil}, true); !strings.Contains(got, "\x1b[31m") {
 		t.Errorf("an error is not red: %q", got)
 	}
