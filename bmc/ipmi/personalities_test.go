@@ -146,6 +146,16 @@ func TestPersonalities(t *testing.T) {
 				return err == nil && s == node.PowerOff
 			})
 		},
+		sim.NoShutdown: func(t *testing.T, e *Client, f *sim.Fleet) {
+			d, n := e.Driver(), at(f.Addr(0))
+			f.BMC(0).SetPower(true)
+			if err := d.Power.SetPower(t.Context(), n, bmc.SoftOff, bmctest.Permit{}); err != nil || !f.BMC(0).Power() {
+				t.Errorf("soft off: %v: wanted it accepted, and the machine on", err)
+			}
+			if err := d.Power.SetPower(t.Context(), n, bmc.Off, bmctest.Permit{}); err != nil || f.BMC(0).Power() {
+				t.Errorf("power off: %v: wanted the machine off", err)
+			}
+		},
 		sim.SlowLogin: func(t *testing.T, e *Client, f *sim.Fleet) {
 			if s, err := e.Driver().Power.PowerState(t.Context(), at(f.Addr(0))); err != nil || s != node.PowerOff {
 				t.Errorf("it says %q, %v", s, err)

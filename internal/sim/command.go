@@ -234,7 +234,9 @@ func (b *BMC) carryOut(d []byte) byte {
 		if b.fault == SoftOffLag && b.power {
 			b.onTill = time.Now().Add(softOffLag)
 		}
-		b.shutDown()
+		if b.fault != NoShutdown {
+			b.shutDown()
+		}
 	default:
 		return ccField
 	}

@@ -30,6 +30,7 @@ const (
 	Garbage     Fault = "garbage"
 	Truncated   Fault = "truncated"
 	SoftOffLag  Fault = "soft-off-lag"
+	NoShutdown  Fault = "no-shutdown"
 	ForgetsBoot Fault = "forgets-boot"
 	KeepsBoot   Fault = "keeps-boot"
 
@@ -96,6 +97,7 @@ var faults = []struct {
 	{Garbage, "answers with random bytes every other time"},
 	{Truncated, "cuts every other reply short"},
 	{SoftOffLag, "reports power on for 3 s after soft off"},
+	{NoShutdown, "is in a machine whose system ignores soft off"},
 	{ForgetsBoot, "accepts boot flags and forgets them"},
 	{KeepsBoot, "keeps a boot device that was set for one boot"},
 	{BusySensor, "always reports one sensor as busy (C0h)"},
