@@ -9,6 +9,7 @@
 //	result, err := firsthour.Run(ctx, firsthour.Config{Binary: ferrite, Dir: empty, Machines: 50_000, Calm: 45 * time.Second, Say: log})
 //
 // RunPhases is for machines that take time. It also shuts down, cleans and deploys, and counts failed nodes instead of ending at the first.
+// RunStop gives such machines three conductors, and measures an emergency stop.
 //
 // # Concurrency
 //

@@ -39,7 +39,7 @@ func (s *site) startMachines(ctx context.Context) error {
 		return err
 	}
 	for i := range s.Machines {
-		s.machines.BMC(i).SetPower(s.beginsOn())
+		s.machines.BMC(i).SetPower(s.beginsOn() || i < s.running)
 	}
 
 	s.machines.Attach(noSoftware{})

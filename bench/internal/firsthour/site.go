@@ -33,6 +33,7 @@ type site struct {
 	started    time.Time
 	peakMemory atomic.Int64
 	starts     starts
+	running    int      // so many of the machines are on at first, whatever the phases need
 	image      string   // its URL; "" = the machines have no agents
 	bootFlags  []string // of the conductor, for agents
 }

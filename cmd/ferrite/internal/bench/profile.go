@@ -40,8 +40,8 @@ func (p *profileFlags) check(c *cobra.Command, own ...string) (err error) {
 	if err != nil {
 		return cmdutil.Usage(err)
 	}
-	if !(p.cfg.Hurry >= 1 && p.cfg.Hurry <= 1e6) {
-		return cmdutil.Usagef("--hurry is %v: wanted a factor from 1 to 1000000", p.cfg.Hurry)
+	if err := checkHurry(p.cfg.Hurry); err != nil {
+		return err
 	}
 
 	p.cfg.Bench = c.Name() + "-" + p.name
@@ -49,6 +49,13 @@ func (p *profileFlags) check(c *cobra.Command, own ...string) (err error) {
 		p.cfg.Bench += "-hurried"
 	}
 	return nil
+}
+
+func checkHurry(factor float64) error {
+	if factor >= 1 && factor <= 1e6 {
+		return nil
+	}
+	return cmdutil.Usagef("--hurry is %v: wanted a factor from 1 to 1000000", factor)
 }
 
 func (p *profileFlags) run(c *cobra.Command, f *benchFlags, site bench.FirstHourConfig) error {
