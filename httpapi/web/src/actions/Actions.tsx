@@ -11,17 +11,22 @@ import { openDialog, Statement } from "../ui/Dialog";
 import { Menu, type MenuItem } from "../ui/Menu";
 import { CausesForm } from "./CausesForm";
 import { CleanForm } from "./CleanForm";
-import { InputsForm, Refusal } from "./Confirmation";
+import { InputsForm, type Order, Refusal } from "./Confirmation";
 import { DeployForm } from "./DeployForm";
-import { FreeForm } from "./FreeForm";
 import { Obstacles } from "./Obstacles";
 import { perform } from "./perform";
+import { PowerOffForm } from "./PowerOffForm";
 
-const FORMS = { causes: CausesForm, clean: CleanForm, deploy: DeployForm, free: FreeForm, inputs: InputsForm };
+const FORMS = { causes: CausesForm, clean: CleanForm, deploy: DeployForm, inputs: InputsForm, off: PowerOffForm };
 
 async function openFirmwareForm(action: Action, chosen: Row[], rows: Row[]) {
   const { FirmwareForm } = await import("../shell/laterPages");
   openDialog(`${action.label}: ${subject(chosen)}`, <FirmwareForm selected={chosen} candidates={rows} />);
+}
+
+async function openFreeForm(order: Order) {
+  const { FreeForm } = await import("../shell/laterPages");
+  openDialog(`${order.action.label}: ${subject(order.rows)}`, <FreeForm order={order} />);
 }
 
 function begin(action: Action, chosen: Row[]) {
@@ -35,11 +40,10 @@ function begin(action: Action, chosen: Row[]) {
       </Statement>,
     );
   if (action.form === "firmware") return report(openFirmwareForm(action, chosen, rows));
+  const order = { action, rows, refused, skipped: chosen.length - rows.length - refused.length };
+  if (action.form === "free") return report(openFreeForm(order));
   const Form = FORMS[action.form ?? "inputs"];
-  openDialog(
-    `${action.label}: ${subject(rows)}`,
-    <Form order={{ action, rows, refused, skipped: chosen.length - rows.length - refused.length }} />,
-  );
+  openDialog(`${action.label}: ${subject(rows)}`, <Form order={order} />);
 }
 
 function itemOf(action: Action, rows: Row[], obstacles: Obstacle[]): MenuItem {
@@ -51,7 +55,9 @@ function itemOf(action: Action, rows: Row[], obstacles: Obstacle[]): MenuItem {
         <Obstacles obstacles={obstacles} />
       </Statement>,
     );
-  return { label: action.label, refusal: titlesOf(obstacles), run: explain };
+  // No obstacle stops "keep off", and that dialog lists them too.
+  const run = action.form === "off" ? () => begin(action, rows) : explain;
+  return { label: action.label, refusal: titlesOf(obstacles), run };
 }
 
 /** The menus of what the user may do with some nodes. The obstacles are those of a single node. */

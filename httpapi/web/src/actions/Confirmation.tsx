@@ -66,7 +66,9 @@ export function JobOptions({ wave = "all", failures = "any" }) {
 /** The field for the node's name, or for the number of nodes, if the action needs one. */
 export function TypedCheck({ action, rows }: { action: Action; rows: Row[] }) {
   if (!needsTyping(action, rows)) return null;
-  return rows.length > 1 ? <CountCheck count={rows.length} /> : <NameCheck name={rows[0].name} />;
+  if (rows.length === 1) return <NameCheck name={rows[0].name} />;
+  // A number that is typed at once must not become the reason to keep machines off.
+  return <CountCheck count={rows.length} autofocus={action.form === "off"} />;
 }
 
 interface Props {
@@ -92,7 +94,8 @@ export function Confirmation({ order: { action, rows, refused, skipped }, submit
   const shown = useShown();
 
   async function send(values: Values) {
-    const expected = await forecast.agree();
+    // An emergency stop waits for no plan, and also covers the machines that have started since.
+    const expected = values.keep_off ? {} : await forecast.agree();
     // The user may have canceled during the check.
     if (shown.current) await onSubmit({ ...values, ...expected });
   }

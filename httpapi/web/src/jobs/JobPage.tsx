@@ -130,7 +130,7 @@ export function JobPage({ id }: { id: string }) {
                   <td>
                     <Mark status={jobStatus(shownState(job, node.state))} />
                     {shownState(job, node.state)}
-                    {node.unchanged && " (already up to date)"}
+                    {node.unchanged && (job.target === "restore" ? " (was not kept off)" : " (already up to date)")}
                   </td>
                   <td class="wide">
                     <Message text={node.message ?? node.error ?? ""} />

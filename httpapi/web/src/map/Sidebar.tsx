@@ -23,18 +23,19 @@ function Attention() {
   const all = troubles(troubled.value);
   if (onPhone.value) all.sort((a, b) => Number(b.rows[0].status === "fault") - Number(a.rows[0].status === "fault"));
   const nodes = troubled.value.length;
-  const affected = [holds.value.length > 0 && "the cluster", nodes > 0 && count(nodes, "node")].filter(Boolean).join(" and ");
+  const held = new Set(holds.value.map(({ reach }) => (reach ? `${reach} kept off` : "the cluster")));
+  const affected = [...held, nodes > 0 && count(nodes, "node")].filter(Boolean).join(" and ");
   return (
     <section aria-label="Needs attention">
       <h2>
         Needs attention <span>{affected}</span>
       </h2>
       {!affected && <p class="note">Nothing.</p>}
-      {holds.value.map(({ title, link }) => (
+      {holds.value.map(({ title, link, reach = "whole cluster" }) => (
         <a key={title} class="entry" href={link}>
           <Mark status="fault" />
           <strong class="clip">{title}</strong>
-          <span class="muted">whole cluster</span>
+          <span class="muted">{reach}</span>
         </a>
       ))}
       {all.slice(0, MAX_TROUBLES).map(({ cause, title, message, subnet, status, rows }) => (

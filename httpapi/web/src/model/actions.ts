@@ -32,7 +32,7 @@ export interface Action {
   disks?: true;
   inputs?: Input[];
   /** The dialog of an action that needs more than inputs. */
-  form?: "causes" | "clean" | "deploy" | "firmware" | "free";
+  form?: "causes" | "clean" | "deploy" | "firmware" | "free" | "off";
   /** The provision states in which the action is offered; all if omitted. The server has the last word. */
   from?: string[];
 }
@@ -72,10 +72,11 @@ export const MENUS: { label: string; shortcut: string; actions: Action[] }[] = [
     shortcut: "p",
     actions: [
       power("Power on", "power on"),
-      power("Power off", "power off", "Power is cut without a shutdown."),
+      { ...power("Power off", "power off", "Power is cut without a shutdown."), form: "off" },
       power("Reboot", "rebooting", "Power is cycled without a shutdown."),
-      power("Soft power off", "soft power off", "The operating system shuts down."),
+      { ...power("Soft power off", "soft power off", "The operating system shuts down."), form: "off" },
       power("Soft reboot", "soft rebooting", "The operating system restarts."),
+      power("Restore power", "restore", "Machines that are kept off may run again, and those that ran before are started."),
     ],
   },
   {

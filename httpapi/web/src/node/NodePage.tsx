@@ -104,6 +104,12 @@ export function NodePage({ id }: { id: string }) {
             allocated to {allocation}
           </span>
         )}
+        {obstacles.some(({ kind }) => kind === "kept_off") && (
+          <span class="chip">
+            <Mark status="held" />
+            kept off
+          </span>
+        )}
         {row.maintenance && (
           <span class="chip">
             <Mark status={row.status} />

@@ -31,7 +31,7 @@ function setTitle() {
 }
 
 /** Returns a page that loads its code when it is shown. */
-const later = (name: Exclude<keyof LaterPages, "FirmwareForm">) => (props: { id: string }) => {
+const later = (name: Exclude<keyof LaterPages, `${string}Form`>) => (props: { id: string }) => {
   const pages = laterPages.value;
   useEffect(() => void loadLaterPages(), []);
   useEffect(setTitle);

@@ -4,6 +4,7 @@
 // The pages and forms that are loaded on first use, which keeps the first page below 150 KB. None of them works without a conductor.
 
 export { FirmwareForm } from "../actions/FirmwareForm";
+export { FreeForm } from "../actions/FreeForm";
 export { ConsolesPage } from "../console/ConsolesPage";
 export { EnrollPage } from "../enroll/EnrollPage";
 export { FirmwarePage } from "../hardware/FirmwarePage";

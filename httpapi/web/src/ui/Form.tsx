@@ -65,11 +65,11 @@ export function Form({ submit, danger, disabled, secondary, onSubmit, onInput, o
 }
 
 /** A field that keeps its form from being submitted until the user types the number of affected nodes. */
-export function CountCheck({ count }: { count: number }) {
+export function CountCheck({ count, autofocus }: { count: number; autofocus?: boolean }) {
   return (
     <label>
       Type {count} to confirm
-      <input name="count" required pattern={String(count)} inputMode="numeric" autocomplete="off" />
+      <input name="count" required pattern={String(count)} inputMode="numeric" autocomplete="off" autofocus={autofocus} />
     </label>
   );
 }
