@@ -149,6 +149,16 @@ func TestAnIncompleteErasureSaysSo(t *testing.T) { // D5, D6
 	})
 }
 
+func TestTheDisksBesideASoftwareArrayAreNotProven(t *testing.T) { // D6
+	slow.Costly(t)
+	onFakeClock(t, func(t *testing.T) {
+		r := newFlowRig(t, 1, cleansAutomatically)
+		mirror := agents.Drive{Name: "/dev/md127", Serial: "MIRROR", Size: 479 << 30, Members: []string{"A", "B"}}
+		r.move(r.inspected(0, []agents.Drive{localDrive("sda", "A", 480), localDrive("sdb", "B", 480), mirror}), "provide", "", "available")
+		newJobUser(t, r.c).lastErasure(1, "provide unconfirmed: A unconfirmed, B unconfirmed, MIRROR erased", false)
+	})
+}
+
 func TestAnOverwriteWithoutPassesProvesNothing(t *testing.T) { // D6
 	slow.Costly(t)
 	onFakeClock(t, func(t *testing.T) {

@@ -41,8 +41,11 @@ func (e Erasure) internalInfo() map[string]any {
 	}
 }
 
-// mayKeepData reports whether the overwrite of a disk without a secure erase writes nothing.
-func (e Erasure) mayKeepData() bool { return e != (Erasure{}) && e.RandomPasses == 0 && !e.FinalZeros }
+// mayKeepData reports whether an erasure may pass a disk over in silence: one without a secure erase, or a read-only one.
+func (e Erasure) mayKeepData() bool {
+	writesNothing := e != (Erasure{}) && e.RandomPasses == 0 && !e.FinalZeros
+	return writesNothing || e.SkipReadOnly
+}
 
 // erasedDevices reads the result of an erasing step. The stock erase_devices maps each device that it has handled to null, whichever
 // way it has taken, and a site's hardware manager may give a text instead. Any other result names no devices, and gives nil.

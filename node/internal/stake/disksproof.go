@@ -5,6 +5,7 @@ package stake
 
 import (
 	"fmt"
+	"slices"
 	"strconv"
 
 	"ferrite/node"
@@ -17,7 +18,9 @@ import (
 // erasure has found gone.
 func (d *Disks) Proven(step string, report *node.DiskReport) (all []node.ErasureDisk) {
 	sparesArrays := len(rootdevice.Protect(d.n.Properties, nil).Arrays) > 0 // the agent does not say which disks they lie on
+	hasArrays := slices.ContainsFunc(d.all, isArray)                        // it passes over their members, with all other partitions
 	for _, disk := range d.all {
+		mayBeMember := hasArrays && !isArray(disk)
 		method, named := report.Erased[disk.Name]
 		mayBeSpared := sparesArrays || disk.wasPinned && !named
 		switch {
@@ -28,7 +31,7 @@ func (d *Disks) Proven(step string, report *node.DiskReport) (all []node.Erasure
 			all = append(all, disk.shown(node.ResultSpared, ""))
 		case disk.missing(), report.Erased != nil && !named:
 			all = append(all, disk.shown(node.ResultMissed, ""))
-		case mayBeSpared || report.MayKeepData:
+		case mayBeSpared, mayBeMember, report.MayKeepData:
 			all = append(all, disk.shown(node.ResultUnconfirmed, method))
 		case step == node.FullErasureStep:
 			all = append(all, disk.shown(node.ResultErased, method))
@@ -57,3 +60,5 @@ func (d *Disk) shown(result node.ErasureResult, method string) node.ErasureDisk 
 		Result: result, Method: short(node.MaskURLs(method)),
 	}
 }
+
+func isArray(d *Disk) bool { return d.Listed != nil && rootdevice.IsArray(d.Listed) }
