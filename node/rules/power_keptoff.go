@@ -108,8 +108,12 @@ func (s *step) reviewKeptOff() {
 	_, asked := s.msg.(node.KeepOff)
 	seenOff := old.Unread && !n.Unread && n.PowerState == node.PowerOff
 	predatesDoubt := old.Rev < s.env.Facts.Trust.Doubted && !asked
-	k.Outdated = (k.Outdated || predatesDoubt) && !seenOff
-	if k.Outdated && k.Stage != node.OffDone {
+	k.Outdated = k.Outdated || predatesDoubt
+	switch {
+	case !k.Outdated:
+	case seenOff:
+		k.Stage, k.WaitsFor, k.Outdated = node.OffDone, "", false
+	case k.Stage != node.OffDone:
 		k.Stage, k.WaitsFor = node.OffWaits, outdatedKeepOff
 	}
 }
@@ -160,7 +164,9 @@ func yieldsToStop(n *node.Node) bool {
 func (s *step) interruptFlow() (node.Decision, error) {
 	n := s.n
 	s.d.Effects, s.d.Notices = nil, withoutPowerStart(s.d.Notices)
-	s.endPowerNotice()
+	if done, answered := s.msg.(node.Done); !answered || done.NotBegun { // otherwise the phase has reported its end
+		s.endPowerNotice()
+	}
 	why := fmt.Sprintf("because an operator keeps the machine off (%q)", n.KeptOff.Reason)
 	if _, mayFail := node.Next(n.ProvisionState, "fail"); mayFail {
 		return s.failFlow(node.Unsupported, "%s was interrupted, %s.", n.ProvisionState.Flow().Title, why)
