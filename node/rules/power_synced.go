@@ -44,6 +44,8 @@ func (s *step) whyBelieved(why belief.Reason) string {
 		return "the record is from before " + unreadSince(s.old)
 	case why != belief.NotForced:
 		return exceptionWords[why]
+	case s.n.KeptOff != nil:
+		return "the machine is kept off"
 	case !s.env.Policy.ForcePower:
 		return "force_power_state_during_sync is off"
 	case s.n.DisablePowerOff:
