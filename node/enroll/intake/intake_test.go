@@ -4,6 +4,7 @@
 package intake
 
 import (
+	"encoding/json"
 	"fmt"
 	"slices"
 	"strings"
@@ -156,6 +157,50 @@ func TestAColumnTakesEffectOrIsNamed(t *testing.T) {
 	stage = Enroll(a, Records{Node: n})
 	assert.Empty(t, told(stage))
 	assert.Equal(t, []string{"deploy_interface", "driver_info.redfish_verify_ca", "owner"}, stage.Outcome.Unapplied)
+}
+
+func TestALargeNumberInDriverInfoEqualsItself(t *testing.T) {
+	n := &node.Node{ProvisionState: node.Manageable, DriverInfo: map[string]any{"size": 1e6, "sizes": []any{1e6}}}
+	for size, differs := range map[any]bool{json.Number("1000000"): false, "1000000": false, json.Number("1000001"): true} {
+		info := map[string]any{"size": size, "sizes": []any{json.Number("1000000")}}
+		found := Enroll(wire.Arrival{Node: map[string]any{"driver_info": info}}, Records{Node: n}).Outcome
+		assert.Equal(t, differs, found.Error != "", size)
+	}
+}
+
+func TestAColumnThatFerriteHasChangedFailsNoRow(t *testing.T) {
+	type object = map[string]any
+	disk, volume := object{"root_device": object{"serial": "DISK"}}, object{"wwn": "VOLUME"}
+	raid := object{"logical_disks": []any{object{"is_root_volume": true, "root_device_hint": volume}}}
+	detected := object{node.OriginalDeployKey: "autodetect", node.DetectedDeployKey: "direct"}
+
+	for name, c := range map[string]struct {
+		given object
+		n     node.Node
+		fails bool
+	}{
+		"an instance has ended":    {given: object{"instance_name": "db", "instance_uuid": "aaaaaaaa-1111-4222-8333-444444444444"}},
+		"a lease has ended":        {given: object{"lessee": "a"}},
+		"a deployment has leased":  {given: object{"lessee": "a"}, n: node.Node{Lessee: "b", DriverInternalInfo: object{node.AutomaticLessee: "b"}}},
+		"an operator has leased":   {given: object{"lessee": "a"}, n: node.Node{Lessee: "b"}, fails: true},
+		"a serial was verified":    {given: object{"driver_info": object{node.ExpectedSerialKey: "S1"}}},
+		"a disk was written off":   {given: object{"driver_info": object{node.RemovedDiskKey: "S1"}}},
+		"another setting":          {given: object{"driver_info": object{"ipmi_cipher_suite": "3"}}, fails: true},
+		"accelerators were found":  {given: object{"properties": object{"accelerators": []any{}}}},
+		"a root volume was built":  {given: object{"properties": disk}, n: node.Node{RaidConfig: raid, Properties: object{"root_device": volume}}},
+		"another root disk":        {given: object{"properties": disk}, n: node.Node{Properties: object{"root_device": volume}}, fails: true},
+		"no root disk":             {given: object{"properties": disk}, fails: true},
+		"another deploy interface": {given: object{"deploy_interface": "autodetect"}, n: node.Node{Interfaces: map[string]string{"deploy": "direct"}}, fails: true},
+		"an interface was detected": {
+			given: object{"deploy_interface": "autodetect"},
+			n:     node.Node{Interfaces: map[string]string{"deploy": "direct"}, DriverInternalInfo: detected},
+		},
+	} {
+		c.n.ProvisionState = node.Available
+		found := Enroll(wire.Arrival{Node: c.given}, Records{Node: &c.n}).Outcome
+		assert.NotEmpty(t, found.Unapplied, name)
+		assert.Equal(t, c.fails, found.Error != "", name)
+	}
 }
 
 func TestTheVerdictOnASerialNumber(t *testing.T) {

@@ -43,8 +43,8 @@ func JudgeSerial(a wire.Arrival, found wire.Arrived) wire.Arrived {
 }
 
 // judgeColumns fails the last outcome of a machine whose node has not got some columns.
-func judgeColumns(found wire.Arrived) wire.Arrived {
-	ignored := slices.DeleteFunc(slices.Clone(found.Unapplied), isRewritten)
+func judgeColumns(n *node.Node, found wire.Arrived) wire.Arrived {
+	ignored := slices.DeleteFunc(slices.Clone(found.Unapplied), func(column string) bool { return isRewritten(n, column) })
 	if len(ignored) == 0 || found.Awaits != "" || found.Error != "" {
 		return found
 	}
@@ -54,11 +54,35 @@ func judgeColumns(found wire.Arrived) wire.Arrived {
 	return found
 }
 
-// isRewritten reports whether verifications, inspections or deployments change a column, so that a node outgrows any file.
-func isRewritten(column string) bool {
-	found := []string{"vendor", "capabilities", "cpus", "cpu_arch", "memory_mb", "local_gb"}
-	field, key, _ := strings.Cut(column, ".")
-	return field == "instance_info" || field == "properties" && slices.Contains(found, key)
+// isRewritten reports whether Ferrite's own work changes a column of a node, so that the node outgrows any file.
+func isRewritten(n *node.Node, column string) bool {
+	switch field, key, _ := strings.Cut(column, "."); field {
+	case "instance_info", "instance_name", "instance_uuid":
+		return true
+	case "lessee": // a deployment's lease comes and goes
+		return n.Lessee == "" || n.DriverInternalInfo[node.AutomaticLessee] == n.Lessee
+	case "deploy_interface": // it is replaced for each instance
+		return n.ConfiguredDeploy() == "autodetect"
+	case "driver_info": // these are used up
+		return slices.Contains([]string{node.ExpectedSerialKey, node.AcceptKey, node.AcceptHostKey, node.RemovedDiskKey}, key)
+	case "properties":
+		if key == "root_device" {
+			return rootIsVolume(n)
+		}
+		return slices.Contains([]string{"vendor", "capabilities", "cpus", "cpu_arch", "memory_mb", "local_gb", "accelerators"}, key)
+	default:
+		return false
+	}
+}
+
+// rootIsVolume reports whether a node has its hint for the root disk from a RAID step.
+func rootIsVolume(n *node.Node) bool {
+	volumes, _ := n.RaidConfig["logical_disks"].([]any)
+	return slices.ContainsFunc(volumes, func(item any) bool {
+		volume, _ := item.(map[string]any)
+		hint := volume["root_device_hint"]
+		return hint != nil && sameJSON(hint, n.Properties["root_device"])
+	})
 }
 
 // SerialMismatch words a difference.
@@ -71,7 +95,7 @@ func otherSettings(given map[string]any, n *node.Node) map[string]any {
 	other := map[string]any{}
 	for key, value := range given {
 		isLogin := slices.Contains([]string{"address", "port", "username", "password"}, key[strings.LastIndexByte(key, '_')+1:])
-		if !isLogin && fmt.Sprint(value) != fmt.Sprint(n.DriverInfo[key]) { // a cell has "3" for 3
+		if !isLogin && !sameSetting(value, n.DriverInfo[key]) {
 			other[key] = value
 		}
 	}
@@ -129,6 +153,17 @@ func PlainField(name string) *wire.Field[node.Node] {
 		return nil
 	}
 	return f
+}
+
+// sameSetting takes the text of a cell, like "3", for the value that it spells.
+func sameSetting(a, b any) bool { return spelled(a) == spelled(b) }
+
+func spelled(value any) string {
+	if text, isText := value.(string); isText {
+		return text
+	}
+	text, _ := json.Marshal(value) // it came from text
+	return string(text)
 }
 
 func sameJSON(a, b any) bool {
