@@ -208,6 +208,44 @@ func TestAnInterruptedErasureLeavesOneRecord(t *testing.T) { // D6, L6
 	})
 }
 
+func TestARestoreFailsAnErasureWhoseStepsHaveEnded(t *testing.T) { // D6, L6
+	slow.Costly(t)
+	onFakeClock(t, func(t *testing.T) {
+		var cfg Config
+		r := newFlowRig(t, 1, func(c *Config) {
+			c.Key = bytes.Repeat([]byte{7}, 32)
+			cfg = *c
+		})
+		name := r.inspected(0, []agents.Drive{localDrive("sda", "OS", 480)})
+		r.want(202, "PUT", "nodes/"+name+"/states/provision", `{"target":"clean","clean_steps":[`+
+			`{"interface":"deploy","step":"erase_devices"},{"interface":"deploy","step":"wait","args":{"seconds":600}}]}`)
+		testwait.Until(t, "the step after the erasure", func() bool {
+			_, answer := r.send("GET", "nodes/"+name+"?fields=clean_step", "")
+			return strings.Contains(answer, `"step":"wait"`)
+		})
+		backup := takeBackup(t, r.c)
+		stop(t, r.c)
+
+		backup.restore(t, cfg, func(u jobUser) { u.lastErasure(1, "clean failed: OS erased", false) })
+	})
+}
+
+func TestATeardownThatCannotBeginItsCleaningLeavesARecord(t *testing.T) { // D6
+	slow.Costly(t)
+	onFakeClock(t, func(t *testing.T) {
+		r := newFlowRig(t, 1, cleansAutomatically)
+		name := r.deployed(0, localDrive("sda", "OS", 480))
+		r.set(name, "/lessee", `"acme"`)
+		r.set(name, "/properties/skip_block_devices", `[{"serial":"MISTYPED"}]`)
+		r.move(name, "deleted", "", "clean failed")
+
+		e := newJobUser(t, r.c).lastErasure(2, "undeploy failed: OS unconfirmed", false)
+		require.Equal(t, "acme", e.Former.Lessee)
+		require.Contains(t, e.Error, "MISTYPED")
+		require.Empty(t, e.Steps)
+	})
+}
+
 func TestALeaseEndsWithAFailedDeploymentsTeardown(t *testing.T) {
 	slow.Costly(t)
 	onFakeClock(t, func(t *testing.T) {

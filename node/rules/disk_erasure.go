@@ -25,6 +25,7 @@ func (s *step) keepErasure() {
 		return
 	}
 	if runningFlow(n) != runningFlow(old) {
+		s.openRefusedErasure()
 		s.closeErasure()
 	}
 
@@ -107,6 +108,18 @@ func (s *step) dueErasure(former node.Tenant) *node.Erasure {
 	return e
 }
 
+// openRefusedErasure gives a record to a teardown whose cleaning fails before it has begun. Otherwise the newest record would be
+// an erasure from before the tenant.
+func (s *step) openRefusedErasure() {
+	notes, i := s.n.ErasureNotes(), s.old.FlowUnderWay()
+	isRefused := s.old.ProvisionState == node.Deleting && s.n.ProvisionState == node.CleanFailed
+	if !isRefused || i == nil || notes.Open != nil {
+		return
+	}
+	notes.Open = &node.Erasure{UUID: i.ID, StartedAt: s.env.Now, Operation: "undeploy", User: i.By, RequestID: i.Request, Former: notes.Former}
+	s.setErasureNotes(notes)
+}
+
 // changeErasure edits the open record, if there is one.
 func (s *step) changeErasure(edit func(*node.Erasure)) {
 	notes := s.n.ErasureNotes()
@@ -180,7 +193,8 @@ func (s *step) closeErasure() {
 		return
 	}
 	unsuccessful := s.unsuccessfulEnd()
-	if i := s.old.FlowUnderWay(); unsuccessful != "" && i != nil && len(i.Steps) > 0 {
+	cutsStep := unsuccessful != "" && s.old.ProvisionState != node.Deleting
+	if i := s.old.FlowUnderWay(); cutsStep && i != nil && len(i.Steps) > 0 {
 		s.noteErasureStep(i.Steps[0], unsuccessful)
 	}
 
@@ -192,7 +206,7 @@ func (s *step) closeErasure() {
 	if len(e.Disks) == 0 {
 		e.SetDisks(stake.RecallDisks(n, nil).Unproven())
 	}
-	e.Result = e.Judge(unsuccessful)
+	e.Result = cmp.Or(e.Result, e.Judge(unsuccessful))
 	if unsuccessful != "" && s.failed {
 		e.Error = fmt.Sprintf("%.500s", node.MaskURLs(n.LastError))
 	}
@@ -224,8 +238,12 @@ func (s *step) unsuccessfulEnd() node.ErasureResult {
 	}
 }
 
-// distrustErasure follows a restore or recovery: the machine may have had a tenant since its last erasure (L6).
+// distrustErasure follows a restore or recovery: the machine may have had a tenant since its last erasure, or since the finished steps
+// of one under way (L6).
 func (s *step) distrustErasure() {
+	s.changeErasure(func(e *node.Erasure) {
+		e.Result, e.Error = node.ResultFailed, "The node was restored or recovered meanwhile, and the machine may have been used."
+	})
 	notes := s.n.ErasureNotes()
 	notes.ErasedAt = time.Time{}
 	s.setErasureNotes(notes)
