@@ -163,6 +163,15 @@ func resolve(page, link string) string {
 
 // System reads the computer system at a path; "" stands for the BMC's only one.
 func (c *Client) System(ctx context.Context, by Caller, path string) (resource.Object, error) {
+	remembered := path == "" && c.system.Load() != nil
+	system, err := c.readSystem(ctx, by, path)
+	if remembered && resource.Status(err) == http.StatusNotFound { // a BMC of another make may have taken the address
+		return c.readSystem(ctx, by, path)
+	}
+	return system, err
+}
+
+func (c *Client) readSystem(ctx context.Context, by Caller, path string) (resource.Object, error) {
 	path, err := c.systemPath(ctx, by, path)
 	if err != nil {
 		return nil, err
