@@ -22,6 +22,7 @@ func TestAFleetIsKeptOffAndRestored(t *testing.T) { // P15
 	for _, row := range [][2]string{
 		{"on n1 --keep-off heat", "^2\n.*only with off"},
 		{"off n1 --keep-off --yes", "^2\n.*wanted a reason"},
+		{"soft-off --select n* --keep-off --force-after 2m", "^2\n.*wanted a reason"},
 		{"off n1 --force-after 1m", "^2\n.*only with soft-off"},
 		{"soft-off n[1-4] --keep-off heat --force-after 1m --yes", `(?s)^1\nkept off: n\[1-3\]\nn4 failed: it still runs.*disable_power_off`},
 		{"on n1", `^1\n.*"heat".*ferrite node power restore n1`},

@@ -51,6 +51,9 @@ The exit code is 1 if any node failed.` + batch.JobHelp,
 			"  ferrite node power reboot 'r07n[1-9]' --watch\n" +
 			"  ferrite node power soft-off --select 'r07*' --keep-off 'cooling failure' --force-after 2m",
 		RunE: a.Run(func(c *cobra.Command, api *client.Client, args []string) error {
+			if err := stop.checkReason(c); err != nil {
+				return err
+			}
 			verb, names, err := m.VerbAndNodes(c, args, slices.Sorted(maps.Keys(powerVerbs)))
 			if err != nil {
 				return err

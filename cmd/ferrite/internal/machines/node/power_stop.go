@@ -30,17 +30,27 @@ func (s *stopFlags) bind(c *cobra.Command) {
 		"with soft-off: cut the power of the systems that still run after this time (default: never, or with --keep-off after soft_power_off_timeout)")
 }
 
+// checkReason comes before the nodes are looked up. Without a reason, the value of the next flag would pass for a node.
+func (s *stopFlags) checkReason(c *cobra.Command) error {
+	length := utf8.RuneCountInString(strings.TrimSpace(s.keepOff))
+	switch {
+	case !c.Flags().Changed("keep-off"):
+		return nil
+	case length == 0 || length > node.MaxKeepOffReason:
+		return cmdutil.Usagef("--keep-off: wanted a reason of 1 to %d characters, like 'cooling failure'", node.MaxKeepOffReason)
+	case strings.HasPrefix(s.keepOff, "--"):
+		return cmdutil.Usagef("--keep-off: wanted a reason, found the flag %.40q", s.keepOff)
+	default:
+		return nil
+	}
+}
+
 func (s *stopFlags) check(c *cobra.Command, target node.PowerState) error {
 	given := c.Flags().Changed
 	keeps, forces := given("keep-off"), given("force-after")
-	length := utf8.RuneCountInString(strings.TrimSpace(s.keepOff))
 	switch {
 	case keeps && target.Final() != node.PowerOff:
 		return cmdutil.Usagef("--keep-off goes only with off and soft-off")
-	case keeps && (length == 0 || length > node.MaxKeepOffReason):
-		return cmdutil.Usagef("--keep-off: wanted a reason of 1 to %d characters, like 'cooling failure'", node.MaxKeepOffReason)
-	case keeps && strings.HasPrefix(s.keepOff, "--"):
-		return cmdutil.Usagef("--keep-off: wanted a reason, found the flag %.40q", s.keepOff)
 	case keeps && given("expect-in-use"):
 		return cmdutil.Usagef("--expect-in-use does not go with --keep-off, which stops whatever runs")
 	case forces && target != node.SoftPowerOff:
