@@ -54,8 +54,10 @@ func Recovering(n *Node) bool {
 }
 
 // StayedOff reports whether a machine in use ran before a power failure, and has been off since its BMC came back (P11).
+// One that keeps switching itself off is not among them, because they are all started at once (P14).
 func (n *Node) StayedOff() bool {
-	return n.WantedPower == PowerOn && n.PowerState == PowerOff && !n.Maintenance
+	waits := n.WantedPower == PowerOn && n.PowerState == PowerOff && !n.Maintenance
+	return waits && !n.SelfOffs().LeftOff()
 }
 
 // MeantOff reports whether a machine is recorded as off, is being switched off, or has had a power-off whose outcome is unknown.

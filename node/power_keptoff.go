@@ -28,8 +28,9 @@ const (
 // KeptOff is the record of a machine that nothing may start.
 type KeptOff struct {
 	Reason   string
-	By       string `json:",omitzero"` // user name; "" = anonymous
-	Request  string `json:",omitzero"` // id of the request, which its power-offs carry
+	By       string    `json:",omitzero"` // user name; "" = anonymous
+	Request  string    `json:",omitzero"` // id of the request, which its power-offs carry
+	Asked    time.Time `json:",omitzero"` // when that request came; a repeated stop counts as a new one
 	Stage    OffStage
 	WaitsFor string `json:",omitzero"` // OffWaits: why, in sentences
 
@@ -54,7 +55,9 @@ type (
 		BreaksUpdate bool          // see SetPower
 	}
 	// RestorePower ends that, and starts the machine if it ran. The reply (nil) comes once that is committed.
-	RestorePower struct{}
+	RestorePower struct {
+		Asked time.Time `json:",omitzero"` // when its job was created, which must not end a later stop; zero = now
+	}
 	// RepeatOff is an owner's message to itself while KeptOff is pending.
 	RepeatOff struct{}
 )
@@ -94,6 +97,8 @@ func (n *Node) AfterRestore() (starts bool, skipped string) {
 		return false, "The machine is not started, because its work was interrupted. " + way
 	case !k.Ran, stillRuns, n.WorksOnMachine():
 		return false, ""
+	case n.SelfOffs().LeftOff():
+		return false, `The machine is not started, because it kept switching itself off. Check its cooling, and run "ferrite node power on NODE".`
 	case n.Maintenance:
 		return false, `The machine ran, but is not started, because its node is in maintenance. To start it, run "ferrite node power on NODE".`
 	default:

@@ -96,6 +96,27 @@ func TestAStopHoldsUntilItsRestore(t *testing.T) {
 	})
 }
 
+func TestARestoreInWavesEndsNoLaterStop(t *testing.T) {
+	onGateRig(t, 2, nil, func(r *guardRig) {
+		t, u := r.t, newJobUser(r.t, r.c)
+		r.adopted(0)
+		r.adopted(1)
+		job, err := u.keepOff("*", 0)
+		require.Equal(t, "m0:succeeded m1:succeeded", u.resultsAfter(time.Minute, job, err))
+
+		restore, err := u.CreateJob(t.Context(), client.JobRequest{
+			Selector: "kept_off=true", Verb: "power", Target: client.PowerRestore, JobOptions: client.JobOptions{WaveSize: 1, Interval: 300},
+		})
+		require.NoError(t, err)
+		time.Sleep(time.Minute)
+		_, err = u.keepOff("*", 0)
+
+		assert.Equal(t, "m0:succeeded m1:failed:409", u.resultsAfter(10*time.Minute, restore, err))
+		assert.Equal(t, "m0 m1", u.selected("kept_off=true"))
+		assert.False(t, r.bmcs.BMC(1).Power())
+	})
+}
+
 func TestAStopOvertakesAStart(t *testing.T) {
 	onBothProtocols(t, func(r *guardRig, name string, machine *sim.BMC) {
 		boots := machine.Condition().Boots

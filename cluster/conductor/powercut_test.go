@@ -229,7 +229,7 @@ func TestAMachineThatKeepsSwitchingItselfOffStaysOff(t *testing.T) { // P14
 			}
 		}
 
-		assert.Equal(t, "m0", u.selected("stayed_off=true"))
+		assert.Empty(t, u.selected("stayed_off=true"))
 		assert.Equal(t, "m1 m2", u.selected("power=on"))
 		assert.Contains(t, listed(), `"cause":"Machine: keeps switching itself off, and stays off","severity":"critical","nodes":1`)
 		assert.NotRegexp(t, "started again|power failure", listed())

@@ -249,6 +249,7 @@ func (s *step) powerFailed(target node.PowerState, text string) {
 	note := node.NoNote
 	if s.n.Intent.Restores {
 		note = node.NoteNotRestored
+		belief.RanBeforeStop(s.n)
 	}
 	s.failWith(note, "conductor", text)
 	s.closePower()

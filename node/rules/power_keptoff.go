@@ -26,7 +26,7 @@ func (s *step) onKeepOff(m node.KeepOff) (node.Decision, error) {
 		n.KeptOff = beforeStop(n)
 	}
 	k := n.KeptOff
-	k.Reason, k.By, k.Request = m.Reason, s.env.Meta.By, s.env.Meta.RequestID
+	k.Reason, k.By, k.Request, k.Asked = m.Reason, s.env.Meta.By, s.env.Meta.RequestID, s.env.Now.UTC()
 	k.Stage, k.WaitsFor, k.Outdated = node.OffDue, "", false
 	k.Grace, k.BreaksUpdate = 0, m.BreaksUpdate
 	if m.Soft {
@@ -222,6 +222,10 @@ func (s *step) onRestorePower(m node.RestorePower) (node.Decision, error) {
 	if k == nil {
 		return node.Decision{}, nil
 	}
+	if !m.Asked.IsZero() && k.Asked.After(m.Asked) {
+		return node.Decision{}, node.Refuse(m.MsgName(), n, node.Conflict,
+			`The machine stays off, because it was stopped again after this restore began (%q). To end that stop, repeat the restore.`, k.Reason)
+	}
 	starts, skipped := n.AfterRestore()
 	n.KeptOff = nil
 	n.DropError(node.NoteLeftOff)
@@ -260,6 +264,7 @@ func (s *step) startAgain(op string) (node.Decision, error) {
 	}
 	if why := s.env.Facts.PowerInvalid; why != "" {
 		s.failWith(node.NoteNotRestored, "conductor", why)
+		belief.RanBeforeStop(n)
 		return s.commit()
 	}
 	s.openPower(node.PowerOn, 0, false)

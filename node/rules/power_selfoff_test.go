@@ -55,7 +55,8 @@ func TestTheThirdPowerOffWithinAnHourIsNotReversed(t *testing.T) { // P14
 	require.True(t, d.Notices[0].PowerUpdate, "Nova hears of it")
 
 	h.send(third)
-	require.True(t, h.n.StayedOff())
+	require.True(t, h.n.SelfOffs().LeftOff())
+	require.False(t, h.n.StayedOff(), "the return from a power cut does not start it")
 	_, expires := NeedsMatch(&h.env.Policy, h.n, "")
 	require.False(t, expires, "time does not end that")
 
@@ -63,11 +64,25 @@ func TestTheThirdPowerOffWithinAnHourIsNotReversed(t *testing.T) { // P14
 	h.end(false)
 	require.False(t, h.n.SelfOffs().LeftOff())
 	h.goesOff(time.Minute)
-	require.True(t, h.n.StayedOff(), "a reboot keeps the count")
+	require.True(t, h.n.SelfOffs().LeftOff(), "a reboot keeps the count")
 
 	h.send(node.SetPower{Target: node.PowerOn})
 	h.end(false)
 	require.Empty(t, h.n.SelfOffs())
+}
+
+func TestARestoreLeavesOffAMachineThatKeptSwitchingItselfOff(t *testing.T) { // P14, P15
+	h := newHot(t)
+	for range node.SelfOffLimit {
+		h.goesOff(time.Minute)
+	}
+	h.send(node.KeepOff{Reason: "work on the power"})
+	h.end(true)
+
+	h.send(node.RestorePower{})
+	require.Nil(t, h.n.Intent)
+	require.Contains(t, h.n.LastError, "kept switching itself off")
+	require.True(t, h.n.SelfOffs().LeftOff(), "its problem stays")
 }
 
 func TestAReversedPowerOffIsForgottenAfterADay(t *testing.T) { // P1, P14

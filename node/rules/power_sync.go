@@ -127,14 +127,15 @@ func (s *step) followMachine(verdict belief.Verdict) {
 	s.share(s.env.Facts.Shared)
 }
 
-// countSelfOff follows a power action that has succeeded. A request to switch the machine on or off begins the count anew (P14).
+// countSelfOff follows a power action that has succeeded. A request to switch the machine on or off begins the count anew,
+// but an emergency stop does not, which names a whole fleet (P14).
 func (s *step) countSelfOff(m node.Done) {
 	switch i := s.n.Intent; {
 	case i.SelfOff && !m.Already:
 		belief.SelfOffReversed(&s.env, s.n)
 		s.history("monitoring", fmt.Sprintf("The machine had switched itself off, and is started again. That is number %d of the %d "+
 			"within an hour after which it stays off.", len(s.n.SelfOffs()), node.SelfOffLimit), true)
-	case !i.Sync && !i.Target.IsReboot():
+	case !i.Sync && !i.Target.IsReboot() && s.n.KeptOff == nil:
 		belief.ForgetSelfOffs(s.n)
 	}
 }

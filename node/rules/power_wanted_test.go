@@ -178,3 +178,26 @@ func TestAParentsCorrectionCutsNoChildInMaintenance(t *testing.T) { // P9
 		require.Equal(t, held, r.n.TargetPowerState == "")
 	}
 }
+
+func TestAMachineThatARestoreFailsToStartHasStayedOff(t *testing.T) { // P11, P15
+	h := newHot(t)
+	h.send(node.KeepOff{Reason: "no cooling"})
+	h.end(false)
+
+	h.send(node.RestorePower{})
+	h.send(node.Done{Op: h.n.Intent.ID, Count: h.n.Intent.Count, ReadErr: "no answer"})
+	require.Nil(t, h.n.KeptOff)
+	require.True(t, h.n.StayedOff())
+}
+
+func TestARestoreDuringTheShutdownLeavesNoPowerOffWanted(t *testing.T) { // P11, P15
+	h := newHot(t)
+	h.send(node.KeepOff{Reason: "a false alarm", Soft: true})
+	h.send(node.RestorePower{})
+	h.end(true)
+
+	h.send(node.KeepOff{Reason: "no cooling"})
+	h.end(false)
+	starts, _ := h.n.AfterRestore()
+	require.True(t, starts)
+}

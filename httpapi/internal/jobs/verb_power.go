@@ -53,8 +53,8 @@ func sendPower(r nodeRequest, n *node.Node) error {
 	if err != nil {
 		return err
 	}
-	if r.spec.RestoresPower() && n.KeptOff == nil {
-		return errUnchanged
+	if r.spec.RestoresPower() {
+		return sendRestore(r, n)
 	}
 	return r.c.SetPower(r.ctx, n, node.PowerState(target), args)
 }

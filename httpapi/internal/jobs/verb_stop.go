@@ -39,6 +39,17 @@ func (w work) allowStop() error {
 	return w.c.AllowStop(w.ctx, stop)
 }
 
+// sendRestore ends only a stop that is older than the job, whose waves may take hours.
+func sendRestore(r nodeRequest, n *node.Node) error {
+	if n.KeptOff == nil {
+		return errUnchanged
+	}
+	if err := r.c.AllowStop(r.ctx, ops.Stop{Restores: true}); err != nil {
+		return err
+	}
+	return r.c.Command(r.ctx, n, node.RestorePower{Asked: r.created})
+}
+
 // orderFamilies stops children before their parents, so that they are still seen running, and restores them afterwards.
 func (w work) orderFamilies(targets []inventory.JobTarget) []inventory.JobTarget {
 	if !w.spec.KeepsOff && !w.spec.RestoresPower() {

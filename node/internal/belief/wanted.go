@@ -22,6 +22,8 @@ func settleWanted(old, n *node.Node) {
 	switch {
 	case !n.InUse(), n.InFlow(), asksOff(n), n.KeptOff != nil:
 		n.WantedPower = ""
+	case asksOff(old) && n.TargetPowerState == node.PowerOn: // a restore has taken the place of the power-off (P15)
+		n.WantedPower = ""
 	case asksOff(old) && n.PowerState != node.PowerOff:
 		n.WantedPower = node.PowerOff
 	case n.WantedPower == node.PowerOn && nobodyReads(n):
