@@ -38,8 +38,6 @@ var partKinds = []partKind{
 
 func (b *BMC) isGPUServer() bool { return b.hardware().GPUModel != "" }
 
-func (b *BMC) listsFirmware() bool { return b.isGPUServer() || b.fault == ListsTargets }
-
 // partVersion returns where the version of the parts that an image's file name stands for is kept; nil = it names none.
 func (b *BMC) partVersion(image string) *string {
 	kind, _, _ := strings.Cut(image, "-")
@@ -82,30 +80,22 @@ func (c *call) firmwareEntries() (all []object) {
 	return all
 }
 
-// gpuServerRoutes adds to the other routes what a GPU server has. With a baseboard, the GPUs are its processors and $expand works.
+// gpuServerRoutes adds the firmware inventory, and what a GPU server has. With a baseboard, the GPUs are its processors.
 func (v *vendor) gpuServerRoutes(r routes) {
 	r.list(firmwareInventory, (*call).firmwareEntries)
 	list := r[firmwareInventory][http.MethodGet]
 	r.get(firmwareInventory, func(c *call) answer {
-		switch {
-		case !c.listsFirmware():
-			return notFound
-		case c.fault == NoFirmwareList:
+		if c.fault == NoFirmwareList {
 			return failure(http.StatusInternalServerError, "Base.1.8.InternalError", "The request failed because of an internal error.")
-		case v.baseboard && c.r.URL.Query().Has("$expand"):
-			return found(object{"Members": c.firmwareEntries()})
 		}
 		return list(c)
 	})
-	r.amendIf(root+"/UpdateService", (*BMC).listsFirmware, func(_ *call, o object) { o["FirmwareInventory"] = link(firmwareInventory) })
+	r.amend(root+"/UpdateService", func(_ *call, o object) { o["FirmwareInventory"] = link(firmwareInventory) })
 	owner := v.system
 	if v.baseboard {
 		owner = baseboard
 		r.list(owner+"/Processors", func(*call) []object { return nil })
 		r.amendIf(owner, (*BMC).isGPUServer, func(_ *call, o object) { o["Processors"] = link(owner + "/Processors") })
-		r.amendIf(root, (*BMC).isGPUServer, func(_ *call, o object) {
-			o["ProtocolFeaturesSupported"] = object{"SelectQuery": true, "ExpandQuery": object{"NoLinks": true}}
-		})
 	}
 	r.amendIf(owner+"/Processors", (*BMC).isGPUServer, func(c *call, o object) {
 		members, _ := o["Members"].([]object)

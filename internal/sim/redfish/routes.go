@@ -99,6 +99,9 @@ func (v *vendor) routes() routes {
 	}
 	r.static("/redfish", object{"v1": root + "/"})
 	r.static(root, service)
+	r.amendIf(root, (*BMC).offersExpand, func(_ *call, o object) {
+		o["ProtocolFeaturesSupported"] = object{"SelectQuery": true, "ExpandQuery": object{"NoLinks": true}}
+	})
 	for _, add := range []func(routes){
 		v.sessionRoutes, v.systemRoutes, v.bootRoutes, v.managerRoutes, v.mediaRoutes, v.hardwareRoutes, v.biosRoutes, v.storageRoutes,
 		v.updateRoutes, v.eventRoutes, v.dellRoutes, v.gpuServerRoutes, v.pushRoutes, v.logRoutes, v.oddSystemRoutes,

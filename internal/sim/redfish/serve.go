@@ -204,7 +204,7 @@ func (c *call) dispatch() answer {
 	case handle == nil:
 		return failure(http.StatusMethodNotAllowed, "Base.1.8.OperationNotAllowed", "The method is not allowed here.")
 	case c.r.Method == http.MethodGet:
-		return c.present(c.distort(handle(c)))
+		return c.expand(c.present(c.distort(handle(c))))
 	case c.r.Method != http.MethodPatch || c.etag == "":
 	case sent == "" && c.ifMatch:
 		return failure(http.StatusPreconditionRequired, "Ami.1.0.PreconditionHeaderMissing", "If-Match is missing.")

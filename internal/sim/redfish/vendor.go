@@ -38,6 +38,7 @@ type vendor struct {
 	locationLED    bool // LocationIndicatorActive replaces IndicatorLED
 	noEventTypes   bool // subscriptions have no EventTypes
 	jobService     bool // Dell's job queue
+	expands        bool // $expand works, for one level
 }
 
 type slot struct {
@@ -59,7 +60,7 @@ var vendors = []*vendor{
 		media: root + "/Systems/System.Embedded.1/VirtualMedia", slots: []slot{{"1", []string{"CD", "DVD", "USBStick"}}, {"2", []string{"CD", "DVD", "USBStick"}}},
 		resets:         []string{"On", "ForceOff", "ForceRestart", "GracefulRestart", "GracefulShutdown", "PushPowerButton", "Nmi", "PowerCycle"},
 		targets:        []string{"None", "Pxe", "Cd", "Hdd", "BiosSetup", "UefiTarget", "SDCard", "UefiHttp"},
-		sessionTimeout: 30 * time.Minute, strictPower: true, staged: true, jobService: true,
+		sessionTimeout: 30 * time.Minute, strictPower: true, staged: true, jobService: true, expands: true,
 		log: root + "/Managers/iDRAC.Embedded.1/LogServices/Sel",
 	},
 	{
@@ -69,7 +70,7 @@ var vendors = []*vendor{
 		media: root + "/Managers/1/VirtualMedia", slots: []slot{{"1", removable}, {"2", optical}},
 		resets:         []string{"On", "ForceOff", "GracefulShutdown", "ForceRestart", "Nmi", "PushPowerButton", "GracefulRestart"},
 		targets:        []string{"None", "Cd", "Hdd", "Usb", "BiosSetup", "Pxe", "UefiShell", "UefiHttp", "UefiTarget"},
-		sessionTimeout: 30 * time.Minute, strictPower: true, emptyBody: true, managerMedia: true, allPending: true,
+		sessionTimeout: 30 * time.Minute, strictPower: true, emptyBody: true, managerMedia: true, allPending: true, expands: true,
 		log: root + "/Systems/1/LogServices/IML",
 	},
 	{
@@ -79,7 +80,7 @@ var vendors = []*vendor{
 		media: root + "/Systems/1/VirtualMedia", slots: []slot{{"EXT1", anyMedium}, {"EXT2", anyMedium}},
 		resets:         []string{"On", "Nmi", "GracefulShutdown", "GracefulRestart", "ForceOn", "ForceOff", "ForceRestart"},
 		targets:        []string{"None", "Pxe", "Cd", "Usb", "Hdd", "BiosSetup", "Diags", "UefiTarget"},
-		sessionTimeout: 5 * time.Minute, onceOnly: true, patchMedia: true, noEventTypes: true,
+		sessionTimeout: 5 * time.Minute, onceOnly: true, patchMedia: true, noEventTypes: true, expands: true,
 		log: root + "/Systems/1/LogServices/PlatformLog",
 	},
 	{
