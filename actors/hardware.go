@@ -128,12 +128,16 @@ func (f *Fleet) readHardware(ctx context.Context, n *node.Node, m node.RefreshHa
 		return nil, operation.Unsupported("", n, "reading its hardware from a BMC")
 	}
 	l = &node.Learned{}
-	l.Nameplate, err = d.Nameplate.Nameplate(ctx, n)
+	shared := ctx
+	if !m.Routine { // Identify closes the look
+		shared = bmc.WithLook(ctx, new(bmc.Look))
+	}
+	l.Nameplate, err = d.Nameplate.Nameplate(shared, n)
 	if d := f.driver(n, "firmware"); err == nil && d != nil && d.Firmware != nil {
-		l.Firmware, err = d.Firmware.FirmwareComponents(ctx, n)
+		l.Firmware, err = d.Firmware.FirmwareComponents(shared, n)
 	}
 	if err == nil && d.Inventory != nil {
-		l.Inventory, err = d.Inventory.FirmwareInventory(ctx, n)
+		l.Inventory, err = d.Inventory.FirmwareInventory(shared, n)
 	}
 	if err == nil && !m.Routine { // nothing else asks the BMC of a node in maintenance
 		_, err = f.witness.Identify(ctx, n)

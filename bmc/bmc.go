@@ -151,6 +151,8 @@ type Capabilities struct {
 	// Queues says that requests may wait behind those of other nodes. An operation's context then carries a
 	// queuetime.Clock, by which its deadline and RetryEnd are reckoned (S9).
 	Queues bool
+	// Looks says that the driver follows WithLook, and keeps the BMC's limit for calls that run together. It needs an Identifier.
+	Looks bool
 	// Reliable says that the protocol loses no command: one without an answer may be waiting in the BMC (S27).
 	Reliable bool
 

@@ -54,33 +54,51 @@ func (m *machine) registry(bios object) biosregistry.Registry {
 	})
 }
 
-// BIOSSettings reads the attributes in force, with what the registry says of them.
+// BIOSSettings reads the attributes in force, with what the registry of their model says of them.
 func (d driver) BIOSSettings(ctx context.Context, n *node.Node) ([]node.BIOSSetting, error) {
-	return query(ctx, d, n, "get BIOS settings", (*machine).biosSettings)
+	return query(ctx, d, n, "get BIOS settings", func(m *machine) ([]node.BIOSSetting, error) {
+		bios, err := m.bios()
+		if err != nil {
+			return nil, err
+		}
+		if all := d.shelf.Settings(m.system, bios); all != nil {
+			return m.cacheable(all), nil
+		}
+		return m.describeBIOS(bios), nil
+	})
 }
 
-func (m *machine) biosSettings() ([]node.BIOSSetting, error) {
-	bios, err := m.bios()
-	if err != nil {
-		return nil, err
-	}
-	registry, attributes, size := m.registry(bios), bios.Object("Attributes"), 0
+// describeBIOS reads the machine's own registry.
+func (m *machine) describeBIOS(bios object) []node.BIOSSetting {
+	registry := m.looking().registry(bios)
 	all := []node.BIOSSetting{}
-	for _, name := range slices.Sorted(maps.Keys(attributes)) {
-		s := registry.Describe(name)
+	for _, name := range slices.Sorted(maps.Keys(bios.Object("Attributes"))) {
+		all = append(all, registry.Describe(name))
+	}
+	all = m.cacheable(all)
+	m.driver.shelf.Put(m.system, bios, all)
+	return all
+}
+
+// cacheable returns the settings that fit into maxBIOSBytes.
+func (m *machine) cacheable(all []node.BIOSSetting) []node.BIOSSetting {
+	size := 0
+	for i, s := range all {
 		encoded, _ := json.Marshal(s) // plain fields
 		if size += len(encoded); size > maxBIOSBytes {
-			m.cfg.Logger.Warn("a BIOS has more settings than can be cached", "node", m.node.UUID, "found", len(attributes), "cached", len(all))
-			break
+			m.cfg.Logger.Warn("a BIOS has more settings than can be cached", "node", m.node.UUID, "found", len(all), "cached", i)
+			return slices.Clone(all[:i])
 		}
-		all = append(all, s)
 	}
-	return all, nil
+	return all
 }
 
 func (m *machine) cacheBIOS(object) (*node.Learned, error) {
-	all, err := m.biosSettings()
-	return &node.Learned{BIOS: all}, err
+	bios, err := m.bios()
+	if err != nil {
+		return &node.Learned{}, err
+	}
+	return &node.Learned{BIOS: m.describeBIOS(bios)}, nil
 }
 
 // wantedAttributes checks the settings of a step. expected holds those that can be read back, which passwords cannot.

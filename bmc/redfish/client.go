@@ -15,6 +15,7 @@ import (
 	"ferrite/bmc"
 	"ferrite/bmc/internal/shells"
 	"ferrite/bmc/redfish/engine"
+	"ferrite/bmc/redfish/internal/biosregistry"
 	"ferrite/bmc/redfish/kvm"
 	"ferrite/internal/config"
 	"ferrite/node"
@@ -86,6 +87,7 @@ type Client struct {
 	host   *bmc.Host // nil = no conductor has started it
 	drives *sync.Map // see withDrives
 	shells *shells.File
+	shelf  *biosregistry.Shelf
 }
 
 // New starts a client.
@@ -95,7 +97,9 @@ func New(cfg Config) *Client {
 
 	file := new(shells.File)
 	file.Rows(cfg.SSHShellsFile, cfg.Logger) // it may break before the first console opens
-	return &Client{cfg: cfg, engine: engine.New(cfg.Config), kvm: kvm.New(cfg.KVM), drives: new(sync.Map), shells: file}
+	return &Client{
+		cfg: cfg, engine: engine.New(cfg.Config), kvm: kvm.New(cfg.KVM), drives: new(sync.Map), shells: file, shelf: biosregistry.NewShelf(),
+	}
 }
 
 // Close logs out of all BMCs and removes the console containers.
@@ -116,7 +120,7 @@ func (c *Client) Drivers() map[string]*bmc.Driver {
 			Skills: skills, Properties: properties,
 			Caps: bmc.Capabilities{
 				PowerTargets: []node.PowerState{node.PowerOn, node.PowerOff, node.Rebooting, node.SoftRebooting, node.SoftPowerOff},
-				PowerSync:    true, BootDevices: bootDevices, Retry: c.cfg.Retry, Finish: maxCallTime, Queues: true, Reliable: true,
+				PowerSync:    true, BootDevices: bootDevices, Retry: c.cfg.Retry, Finish: maxCallTime, Queues: true, Reliable: true, Looks: true,
 			},
 			Validate: d.validate, Power: d, Poller: d, Boot: d, Identity: d, Nameplate: d, Identifier: d, Sensors: d, Locate: d.locate, NewLogin: d.newLogin,
 			Media: d, Indicators: d, BootMode: d, SecureBoot: d, BIOS: d, BIOSValues: d, Firmware: d, Inventory: d, Steps: d, Follower: d, Watcher: d, Passthru: d,

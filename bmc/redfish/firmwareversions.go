@@ -34,6 +34,8 @@ func (m *machine) adapters() ([]object, error) {
 }
 
 func (m *machine) firmware() (all []node.FirmwareComponent, _ error) {
+	m = m.looking()
+	m.Ahead(m.system.Links("Links", "Chassis")...)
 	manager, err := m.Optional(m.managerPaths()...)
 	if err != nil {
 		return nil, err

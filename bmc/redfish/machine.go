@@ -15,6 +15,7 @@ import (
 	"ferrite/bmc"
 	"ferrite/bmc/internal/turns"
 	"ferrite/bmc/redfish/engine"
+	"ferrite/bmc/redfish/internal/look"
 	"ferrite/bmc/redfish/resource"
 	"ferrite/internal/sched/queuetime"
 	"ferrite/node"
@@ -50,6 +51,11 @@ type machine struct {
 
 	options []object // see bootOptions
 
+	look       *look.Look // nil = each reading is new
+	scouts     *look.Scouts
+	listsSince time.Time // see lists
+	commanded  bool      // the call has sent a change
+
 	waited  time.Duration // by the node's step, before this call has read anything
 	retried time.Duration // spent on requests that had to be repeated; Config.Retry at most
 	dropped bool          // the BMC has accepted a change of this call, and never shown it
@@ -67,11 +73,19 @@ func query[T any](ctx context.Context, d driver, n *node.Node, command string, r
 
 // call reads the node's system, runs do and formats its error.
 func (d driver) call(ctx context.Context, n *node.Node, command string, p bmc.Permit, do func(*machine) error) error {
+	shared := bmc.LookOf(ctx, beginLook)
+	if shared != nil {
+		ctx = bmc.WithLook(ctx, nil) // the witness must ask the BMC itself (I2)
+	}
 	return d.callUnread(ctx, n, command, p, func(m *machine) error {
-		if err := m.refresh(); err != nil {
+		if err := m.begin(shared, command); err != nil {
 			return bareError{err}
 		}
-		return do(m)
+		err := do(m)
+		if err != nil && p != nil { // something that is remembered may be the cause
+			m.client.Forget()
+		}
+		return err
 	})
 }
 
@@ -91,6 +105,8 @@ func (d driver) callUnread(ctx context.Context, n *node.Node, command string, p 
 	m := &machine{target: t, ctx: ctx, cfg: &d.cfg, driver: d, node: n, client: d.engine.Open(t.Place), permit: p}
 	m.waited = waitedHere(ctx, n)
 	defer m.client.Release()
+	m.scouts, m.listsSince = new(look.Scouts), time.Now()
+	defer m.scouts.End()
 	m.Reader = m.reader()
 	m.by = engine.Caller{Request: bmc.Insists(ctx), Query: p == nil && command != powerStatus, Refused: n.Refused, Budget: new(maxCallBytes)}
 	m.by.System = t.systemKey()
@@ -152,6 +168,9 @@ func (m *machine) require(property string) error {
 
 // reader returns a Reader whose requests are repeated while the BMC is busy.
 func (m *machine) reader() resource.Reader {
+	if m.look != nil {
+		return m.lookReader()
+	}
 	retrying := func(read func(context.Context, engine.Caller, string) (object, error)) func(string) (object, error) {
 		return func(path string) (o object, err error) {
 			err = m.whileBusy(func() error { o, err = read(m.ctx, m.by, path); return err })

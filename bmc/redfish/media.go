@@ -81,7 +81,7 @@ func (m *machine) mount(slots []object, url string, devices ...string) error {
 
 	var reason error // of the best slot that takes such requests
 	for _, s := range slots {
-		err := m.insert(s.Link(), url, typeFor(s, devices))
+		err := m.insert(s, url, typeFor(s, devices))
 		err = m.cfg.Shares.hidePassword(err, url)
 		if _, refused := resource.Refused(err); !refused && !resource.Absent(err) {
 			return err
@@ -99,10 +99,12 @@ func (m *machine) mount(slots []object, url string, devices ...string) error {
 }
 
 // insert returns when the slot holds the image.
-func (m *machine) insert(path, url, mediaType string) error {
-	slot, err := m.Get(path) // an eject changes ETag and actions
-	if err != nil {
-		return err
+func (m *machine) insert(slot object, url, mediaType string) (err error) {
+	path := slot.Link()
+	if m.commanded { // an eject changes ETag and actions
+		if slot, err = m.Get(path); err != nil {
+			return err
+		}
 	}
 	if !occupied(slot) && slot.Text("Image") != "" { // the remains of a failed insertion can block the next
 		_, _ = m.sendEject(slot) // the insertion reports whether it mattered

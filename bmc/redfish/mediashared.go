@@ -96,7 +96,7 @@ func (m *machine) firstAt(path string, users []*node.Node) (*node.Node, error) {
 
 // usableSlots is slots without those of another node. It refuses the call if that node has all.
 func (m *machine) usableSlots() ([]object, error) {
-	slots, err := m.slots()
+	slots, err := m.knownSlots()
 	if err != nil {
 		return nil, err
 	}

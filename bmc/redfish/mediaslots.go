@@ -7,6 +7,7 @@ import (
 	"path"
 	"slices"
 	"strings"
+	"time"
 
 	"ferrite/node"
 )
@@ -17,10 +18,29 @@ var mediaTypes = map[string][]string{node.MediaCD: {"CD", "DVD"}, node.MediaDisk
 // slots returns the system's virtual drives, or else those of its managers.
 func (m *machine) slots() ([]object, error) {
 	slots, err := m.Members(m.system.Link("VirtualMedia"))
-	if err != nil || slots != nil {
-		return slots, err
+	if err == nil && slots == nil {
+		slots, err = m.managerSlots()
 	}
-	return m.managerSlots()
+	if err == nil {
+		var paths []string
+		for _, s := range slots {
+			paths = append(paths, s.Link())
+		}
+		m.client.Remember(m.slotsKey(), paths)
+	}
+	return slots, err
+}
+
+func (m *machine) slotsKey() string { return m.system.Link() + " drives" }
+
+// knownSlots is slots without the search for them, if that was made lately.
+func (m *machine) knownSlots() ([]object, error) {
+	paths := m.client.Recall(m.slotsKey(), time.Now().Add(-listAge))
+	slots, err := m.All(paths)
+	if err == nil && (paths == nil || len(slots) < len(paths)) {
+		return m.slots()
+	}
+	return slots, err
 }
 
 func (m *machine) managerSlots() (slots []object, _ error) {

@@ -6,6 +6,8 @@ package redfish
 import (
 	"errors"
 	"net/http"
+	"slices"
+	"time"
 
 	"ferrite/bmc"
 	"ferrite/bmc/redfish/engine"
@@ -26,12 +28,7 @@ func (m *machine) resetTypes(a bmc.Action) ([]string, error) {
 
 	allowed := action.Allowed("ResetType")
 	if allowed == nil {
-		info, _ := m.hasty().Optional(resource.Path(action.Text("@Redfish.ActionInfo"))) // without it, the BMC decides
-		for _, p := range info.Objects("Parameters") {
-			if p.Text("Name") == "ResetType" {
-				allowed = p.Texts("AllowableValues")
-			}
-		}
+		allowed = m.listedResets(resource.Path(action.Text("@Redfish.ActionInfo")), resets[a].resetType)
 	}
 
 	types := quirks.Names(resets[a].resetType, allowed)
@@ -39,6 +36,23 @@ func (m *machine) resetTypes(a bmc.Action) ([]string, error) {
 		return nil, unlistedType{m.notAllowed("ResetType", resets[a].resetType, allowed)}
 	}
 	return types, nil
+}
+
+// listedResets returns the reset types of an ActionInfo, which may depend on the power state. No type is ruled out from memory.
+func (m *machine) listedResets(path, wanted string) (allowed []string) {
+	key := path + " " + m.system.Text("PowerState")
+	if known := m.client.Recall(key, time.Now().Add(-resetAge)); slices.Contains(known, wanted) {
+		return known
+	}
+
+	info, _ := m.hasty().Optional(path) // without it, the BMC decides
+	for _, p := range info.Objects("Parameters") {
+		if p.Text("Name") == "ResetType" {
+			allowed = p.Texts("AllowableValues")
+		}
+	}
+	m.client.Remember(key, allowed)
+	return allowed
 }
 
 // unlistedType says that the BMC's list has no reset type for an action.

@@ -23,14 +23,14 @@ const (
 
 func (m *machine) forSurvey() survey.Machine {
 	return survey.Machine{
-		Reader: m.Reader, Root: m.Root, System: func() object { return m.system }, Dell: m.node.Interfaces["inspect"] == idrac,
-		Expand: func(path string) (object, error) { return m.client.Collection(m.ctx, m.by, path) },
+		Reader: m.looking().Reader, Root: m.Root, System: func() object { return m.system }, Dell: m.node.Interfaces["inspect"] == idrac,
 	}
 }
 
 // Sensors reads the sensors of all the machine's chassis, and its drives.
 func (d driver) Sensors(ctx context.Context, n *node.Node) (node.Sensors, error) {
 	return query(ctx, d, n, "get sensors", func(m *machine) (node.Sensors, error) {
+		m.listsSince = time.Now().Add(-listAge)
 		return survey.Sensors(m.hasty().forSurvey(), d.surveyTime(m.by))
 	})
 }
@@ -43,7 +43,7 @@ func (d driver) surveyTime(by engine.Caller) time.Duration {
 	return d.cfg.SensorTime
 }
 
-// FirmwareInventory reads all firmware that the BMC lists, one request at a time. It pauses when the BMC asks for that.
+// FirmwareInventory reads all firmware that the BMC lists. It pauses when the BMC asks for that.
 func (d driver) FirmwareInventory(ctx context.Context, n *node.Node) (*node.FirmwareInventory, error) {
 	return query(ctx, d, n, "get firmware inventory", func(m *machine) (*node.FirmwareInventory, error) {
 		return survey.Firmware(m.hasty().forSurvey(), n.Summary(), d.surveyTime(m.by)), nil

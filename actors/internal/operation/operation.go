@@ -79,6 +79,8 @@ type Op struct {
 
 	passedAt atomic.Pointer[time.Duration] // clock.Waited when the gate was asked; nil = the command has begun
 
+	look *bmc.Look // of ask, and of the command that follows it at once; nil = none
+
 	turnUsed    bool // P10: of the turn in which a forced power-on was begun
 	metShutdown bool // followShutdown has run, which it does only once
 	copies      copies

@@ -208,7 +208,7 @@ func (o *Op) setPower(d *bmc.Driver, act bmc.Action) mutation {
 			ctx = bmc.PaceStart(ctx, o.awaitTurn)
 		}
 		ctx = bmc.OnResend(ctx, func() { o.copies.spare(packetLife * o.r.FirstRead) })
-		err := d.Power.SetPower(ctx, o.n, act, p)
+		err := d.Power.SetPower(bmc.WithLook(ctx, o.look), o.n, act, p)
 		if failure, ok := errors.AsType[*bmc.Error](err); err == nil || ok && failure.Unknown {
 			o.copies.sent()
 		}

@@ -46,7 +46,8 @@ type reading struct {
 // ask reads the power state before anything is done. A BMC may answer with an error code for some seconds after another change, which
 // is no reason to give up.
 func (o *Op) ask(d *bmc.Driver, b *budget) (node.PowerState, error) {
-	ctx, cancel := b.context(o.r.Waits)
+	o.look = new(bmc.Look)
+	ctx, cancel := b.context(bmc.WithLook(o.r.Waits, o.look))
 	defer cancel()
 	reads := *b // they are not tries of the command
 	for pause := o.r.FirstRead; ; pause = longer(pause) {
@@ -173,6 +174,7 @@ func (s *reading) read(o *Op, d *bmc.Driver, limit time.Duration) {
 }
 
 func (s *reading) readWithin(ctx context.Context, o *Op, d *bmc.Driver, limit time.Duration) {
+	o.look = nil // this reading outdates it
 	ctx, cancel := o.clock.WithTimeout(ctx, limit, ErrSilent)
 	defer cancel()
 	if s.state, s.err = d.Power.PowerState(ctx, o.n); s.err == nil && s.state == node.PowerError {

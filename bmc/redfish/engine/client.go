@@ -48,6 +48,7 @@ type Client struct {
 	rejections atomic.Int32             // counts the 401s under Basic, which answer for the waiting requests too
 	validity   atomic.Pointer[validity] // of the last verified certificate
 	ticket     ticket
+	facts      facts
 	auth       authState // guarded by host.login
 
 	sideRefusal atomic.Pointer[refusal] // see BeginSideLogin
@@ -158,6 +159,9 @@ func (c *Client) perform(ctx context.Context, by Caller, x *exchange) (Response,
 	}
 	if by.Budget != nil {
 		*by.Budget -= max(len(x.in.Body), minCharge)
+	}
+	if resource.Status(err) == http.StatusNotFound {
+		c.Forget()
 	}
 	if err != nil {
 		return Response{}, err

@@ -46,6 +46,9 @@ func (c *Client) discover(ctx context.Context, prio priority) (*service, error) 
 	if s.sessions == "" && root.Has("SessionService") {
 		s.sessions = c.place.Root + "SessionService/Sessions"
 	}
+	if prio == urgent { // the power sync needs no more
+		c.rememberRoot(root)
+	}
 	c.service.Store(s)
 	return s, nil
 }
@@ -183,6 +186,7 @@ func (c *Client) readSystem(ctx context.Context, by Caller, path string) (resour
 	if err != nil {
 		return nil, err
 	}
+	c.facts.see(IdentityOf(r.Object))
 	return r.Object, by.Pin.compare(r.Object, r.from)
 }
 
@@ -221,6 +225,9 @@ func (c *Client) searchSystem(ctx context.Context, by Caller) (string, error) {
 	all, err := c.Members(ctx, by, c.service.Load().systems)
 	if err != nil {
 		return "", err
+	}
+	if by.priority == urgent {
+		c.Remember(c.service.Load().systems, all)
 	}
 	if len(all) == 1 {
 		c.system.Store(&all[0])

@@ -7,6 +7,7 @@ import (
 	"bytes"
 	"encoding/json"
 	"fmt"
+	"maps"
 	"net/url"
 	"slices"
 	"strconv"
@@ -26,6 +27,30 @@ func Parse(body []byte) (Object, error) {
 	var o Object
 	err := d.Decode(&o)
 	return o, err
+}
+
+// Clone returns a copy that shares nothing with the object.
+func (o Object) Clone() Object {
+	copied := maps.Clone(o)
+	for key, value := range o {
+		copied[key] = cloneValue(value)
+	}
+	return copied
+}
+
+func cloneValue(value any) any {
+	switch value := value.(type) {
+	case map[string]any:
+		return map[string]any(Object(value).Clone())
+	case []any:
+		list := make([]any, len(value))
+		for i := range value {
+			list[i] = cloneValue(value[i])
+		}
+		return list
+	default:
+		return value
+	}
 }
 
 // Value returns a property of any type, nil if it is null or missing.

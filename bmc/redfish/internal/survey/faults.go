@@ -29,7 +29,6 @@ type faultSurvey struct {
 // Faults reads the state of a machine's parts within the limit. Memory modules and cards are many and take a request each, so they are
 // read only if the system does not vouch for them.
 func Faults(m Machine, logs Logs, limit time.Duration) (health.Findings, error) {
-	m.Reader = remembering(m.Reader)
 	s := &faultSurvey{sensorSurvey{survey: survey{Machine: m}, ids: map[string]int{}}, health.Findings{Parts: map[string]bool{}, Witnesses: map[string]bool{}}}
 	s.found = s.sensor
 	system := m.System()
@@ -88,20 +87,6 @@ func Faults(m Machine, logs Logs, limit time.Duration) (health.Findings, error) 
 		s.Gaps = append(s.Gaps, gap)
 	}
 	return s.Findings, nil
-}
-
-// remembering returns a reader that fetches each resource once.
-func remembering(r resource.Reader) resource.Reader {
-	get, known := r.Get, map[string]object{}
-	r.Get = func(path string) (o object, err error) {
-		if o = known[path]; o == nil {
-			if o, err = get(path); o.Action("ComputerSystem.Reset") == "" { // the system is read again to see whether the BMC still answers
-				known[path] = o
-			}
-		}
-		return o, err
-	}
-	return r
 }
 
 // part notes a part, and its fault if it has one. An empty bay is no fault, although some BMCs give it a warning.

@@ -68,7 +68,15 @@ func pickEach(all []object, pairs string) []any {
 // Inspect reads the inventory (spec redfish-driver.md section 10). A part that cannot be read sets no property.
 func Inspect(m Machine, bootMode func() (string, error)) (*node.Inspection, error) {
 	s := &survey{Machine: m, processors: map[string]processors{}}
-	x := &node.Inspection{Properties: map[string]any{}, Inventory: map[string]any{}, PluginData: map[string]any{}}
+	x := newInspection()
+	s.scoutChassis()
+	s.scout(
+		func(s *survey) { s.pciDevices(s.allChassis()) },
+		func(s *survey) { s.inspectDisks(newInspection()) },
+		func(s *survey) { s.inspectNeighbours(newInspection(), s.allChassis()) },
+		func(s *survey) { s.inspectInterfaces(newInspection()) },
+		func(s *survey) { s.gpusInFirmware() },
+	)
 	s.inspectSystem(x, bootMode)
 	s.inspectProcessors(x)
 	s.inspectDisks(x)
@@ -80,6 +88,10 @@ func Inspect(m Machine, bootMode func() (string, error)) (*node.Inspection, erro
 	}
 	x.Missing = s.gaps
 	return x, nil
+}
+
+func newInspection() *node.Inspection {
+	return &node.Inspection{Properties: map[string]any{}, Inventory: map[string]any{}, PluginData: map[string]any{}}
 }
 
 // processors are those of one system that are present.

@@ -73,6 +73,10 @@ func (s *survey) inspectDevices(x *node.Inspection) {
 	if x.PluginData[inventory.GPUsKey] = asJSON(gpus); !known {
 		markUnknown(x, inventory.PartAccelerators)
 	}
+	s.inspectNeighbours(x, all)
+}
+
+func (s *survey) inspectNeighbours(x *node.Inspection, all []object) {
 	const part = "LLDP neighbours"
 	interfaces, _ := x.Inventory["interfaces"].([]any)
 	neighbours := map[string]any{}

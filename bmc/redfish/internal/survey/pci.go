@@ -28,13 +28,13 @@ func (s *survey) pciDevices(allChassis []object) (l pciList) {
 	lacksChassis := len(devices) == 0 && s.lacksChassis
 	if len(devices) == 0 {
 		for _, chassis := range allChassis {
-			devices = slices.Concat(devices, s.paths(part, chassis.Link("PCIeDevices")), chassis.Links("Links", "PCIeDevices"))
+			devices = slices.Concat(devices, s.pathsToRead(part, chassis.Link("PCIeDevices")), chassis.Links("Links", "PCIeDevices"))
 		}
 	}
 	var paths []string
 	owners := map[string]int{} // index of each function's device
 	for i, d := range s.each(part, distinct(devices)) {
-		listed := s.paths(part, d.Link("PCIeFunctions"))
+		listed := s.pathsToRead(part, d.Link("PCIeFunctions"))
 		if len(listed) == 0 {
 			listed = d.Links("Links", "PCIeFunctions")
 		}

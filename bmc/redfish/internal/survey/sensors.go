@@ -119,6 +119,9 @@ func (s *sensorSurvey) readChassis(chassis object) {
 		// GPU machines have dozens of such parts. Their subsystems are empty, and would triple the requests.
 		chassis = node.Without(chassis, "ThermalSubsystem", "PowerSubsystem")
 	}
+	if s.lost == nil {
+		s.Ahead(chassis.Link("Power"))
+	}
 	thermal := s.one("fans and temperatures", chassis.Link("Thermal"))
 	fans, temperatures := thermal.Objects("Fans"), thermal.Objects("Temperatures")
 	s.add(fanSensor, fans, "MemberId", at)
@@ -156,6 +159,7 @@ func (s *sensorSurvey) readAllChassis(limit time.Duration) {
 // Sensors reads the sensors of the machine's chassis, of as many as it can within the limit, and its drives.
 func Sensors(m Machine, limit time.Duration) (node.Sensors, error) {
 	s := &sensorSurvey{survey: survey{Machine: m}, ids: map[string]int{}}
+	s.scout(func(s *survey) { _, _ = s.Storage(s.System()) })
 	s.readAllChassis(limit)
 	if len(s.all)+len(s.gaps) == 0 {
 		s.note("the BMC shows no fan, temperature or power supply for this machine")

@@ -6,7 +6,6 @@ package survey
 import (
 	"fmt"
 	"slices"
-	"strings"
 	"time"
 
 	"ferrite/bmc/redfish/resource"
@@ -27,10 +26,9 @@ type object = resource.Object
 // Machine is the machine to be read, and the way to its BMC.
 type Machine struct {
 	resource.Reader
-	Root   string                            // path of the service root
-	System func() object                     // returns the system as it was read last
-	Expand func(path string) (object, error) // reads a collection without retries, since the BMC may not know the query
-	Dell   bool                              // Dell's own resources are inspected too
+	Root   string        // path of the service root
+	System func() object // returns the system as it was read last
+	Dell   bool          // Dell's own resources are inspected too
 }
 
 // survey reads many resources of which any may fail. It keeps what it gets and notes the gaps.
@@ -41,7 +39,6 @@ type survey struct {
 	failures int          // counts the gaps, repeated ones too
 	lost     error        // the BMC has stopped answering, so nothing more is asked
 	until    time.Time    // no list is read further after it; zero = no limit
-	expands  *bool        // whether collections can be read with their members in one request; nil = not known yet
 
 	// What several parts need is read once.
 	root         object
@@ -130,6 +127,9 @@ func (s *survey) visit(part string, paths []string, found func(path string, o ob
 			s.note("%s: %d more were left out after %d failures", part, len(paths)-i, failures)
 			break
 		}
+		if s.lost == nil && failures == 0 {
+			s.Ahead(paths[i+1:]...)
+		}
 		var o object
 		if !s.try(part, func() (err error) { o, err = s.Optional(path); return err }) {
 			failures++
@@ -149,9 +149,39 @@ func (s *survey) paths(part, collection string) (paths []string) {
 	return paths
 }
 
+// pathsToRead is paths for a caller that will read the members.
+func (s *survey) pathsToRead(part, collection string) (paths []string) {
+	s.try(part, func() error {
+		all, err := s.Listing(collection)
+		paths = all.Links("Members")
+		return err
+	})
+	return paths
+}
+
 // list reads those members of a collection that can be read.
 func (s *survey) list(part, collection string) []object {
-	return s.each(part, s.paths(part, collection))
+	return s.each(part, s.pathsToRead(part, collection))
+}
+
+// scout has later parts of the survey read beside the present one. Only the BMC's answers are kept, for when the survey comes to them.
+func (s *survey) scout(parts ...func(*survey)) {
+	if s.Scout == nil {
+		return
+	}
+	system := s.System()
+	for _, part := range parts {
+		m := Machine{Root: s.Root, System: func() object { return system }, Dell: s.Dell}
+		s.Scout(func(r resource.Reader) {
+			m.Reader = r
+			part(&survey{Machine: m})
+		})
+	}
+}
+
+// scoutChassis reads what tells which chassis belong to the machine.
+func (s *survey) scoutChassis() {
+	s.scout(func(s *survey) { s.systems() }, func(s *survey) { s.paths("", s.serviceRoot("").Link("Chassis")) })
 }
 
 // serviceRoot returns the root; nil = it cannot be read.
@@ -182,17 +212,8 @@ func (s *survey) membersAtOnce(part, collection string) []object {
 	if collection == "" || s.lost != nil {
 		return nil
 	}
-	if s.expands == nil {
-		if s.root == nil {
-			s.root, _ = s.Get(s.Root) // without it, the members are read one by one
-		}
-		s.expands = new(s.root.Bool("ProtocolFeaturesSupported", "ExpandQuery", "NoLinks"))
-	}
-	if *s.expands && !strings.Contains(collection, "?") {
-		if all, err := s.Expand(collection + "?$expand=."); err == nil && !all.IsError() {
-			return all.Objects("Members")
-		}
-		s.expands = new(false)
+	if all := s.Expanded(collection); all != nil {
+		return all.Objects("Members")
 	}
 	var all object
 	s.try(part, func() (err error) { all, err = s.Collection(collection); return err })
