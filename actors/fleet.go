@@ -96,6 +96,7 @@ func New(cfg Config) *Fleet {
 		actor.WithDispatcher(&f.workers))
 	f.times.Skills, f.permits.Log, f.permits.Valid = f.skills, cfg.Store, cfg.Policy.Valid
 	f.runner = operation.Runner{Waits: f.ctx, Commands: commands, Permits: &f.permits, Driver: f.driver, Latency: &f.times, Logger: cfg.Logger, FirstRead: cfg.FirstRead}
+	f.runner.Prompt = operation.PromptAllowance()
 	f.runner.HasPeers = func() bool { return len(cfg.Members()) > 1 }
 	f.runner.Holders = cfg.Machines.Holders
 	f.witness = witness.New(witness.Config{

@@ -11,6 +11,8 @@ import (
 	"sync/atomic"
 	"time"
 
+	"golang.org/x/time/rate"
+
 	"ferrite/actors/internal/failpoint"
 	"ferrite/actors/internal/latency"
 	"ferrite/actors/internal/permit"
@@ -42,6 +44,7 @@ type Runner struct {
 	Latency   *latency.Table
 	Logger    *slog.Logger
 	FirstRead time.Duration // the pause before the first regular read after a power command
+	Prompt    *rate.Limiter // of the reads between the regular ones; nil = there are none
 
 	// HasPeers reports whether other conductors run; nil = none does.
 	HasPeers func() bool

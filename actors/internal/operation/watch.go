@@ -10,6 +10,8 @@ import (
 	"math/rand/v2"
 	"time"
 
+	"golang.org/x/time/rate"
+
 	"ferrite/bmc"
 	"ferrite/node"
 )
@@ -19,6 +21,16 @@ const (
 	growth = 1.5
 	jitter = 0.1
 )
+
+// Between those reads, a machine is read after the first pause, or after a part of the time so far if that is longer. A conductor has
+// an allowance for such prompt reads, so a large fleet gets hardly more than the backoff.
+const (
+	promptPart = 12
+	promptRate = 500 // in a second
+)
+
+// PromptAllowance returns a Runner.Prompt.
+func PromptAllowance() *rate.Limiter { return rate.NewLimiter(promptRate, promptRate) }
 
 // earlyReads come before the first regular one, as fractions of its pause: after an eighth and after half a second.
 var earlyReads = []float64{0.125, 0.5}
@@ -137,8 +149,15 @@ func (o *Op) watch(d *bmc.Driver, want node.PowerState, span, most time.Duration
 		if !o.r.Sleep(time.Duration(float64(pause)*part) - o.clock.Since(began)) {
 			return s, false
 		}
-		if s.read(o, d, pause-o.clock.Since(began)); s.state == want {
+		limit := pause - o.clock.Since(began)
+		if d.Caps.Reliable { // a request that is given up costs its connection, and the BMC works on it all the same
+			limit = leastRead * pause
+		}
+		if s.read(o, d, limit); s.state == want {
 			return s, true
+		}
+		if d.Caps.Reliable && o.clock.Since(began) > pause {
+			break
 		}
 	}
 	if s.err == nil && o.clock.Since(began) >= span {
@@ -151,11 +170,18 @@ func (o *Op) watch(d *bmc.Driver, want node.PowerState, span, most time.Duration
 		}
 		return span
 	}
-	for spent := min(o.clock.Since(began), pause); ; spent, pause = 0, longer(pause) {
-		if !o.r.Sleep(min(pause-spent, limit()-o.clock.Since(began))) {
+	var asked time.Duration
+	for due := pause; ; {
+		next := due
+		prompt := asked + max(o.r.FirstRead, asked/promptPart)
+		isExtra := prompt < min(due, limit()) && o.mayReadPromptly(s)
+		if isExtra {
+			next = prompt
+		}
+		if !o.r.Sleep(min(next, limit()) - o.clock.Since(began)) {
 			return s, false
 		}
-		asked := o.clock.Since(began)
+		asked = o.clock.Since(began)
 		if s.read(o, d, max(most+leastRead*o.r.FirstRead-asked, o.r.FirstRead)); s.state == want {
 			return s, true
 		}
@@ -165,7 +191,17 @@ func (o *Op) watch(d *bmc.Driver, want node.PowerState, span, most time.Duration
 		if asked >= limit() || o.clock.Since(began) >= most {
 			return s, true
 		}
+		if !isExtra {
+			pause = longer(pause)
+			due = o.clock.Since(began) + pause
+		}
 	}
+}
+
+// mayReadPromptly takes a reading off the allowance. A BMC that fails gets none, nor does one at which other machines wait in line.
+func (o *Op) mayReadPromptly(last reading) bool {
+	isIdle := last.err == nil && o.clock.Waited() == 0
+	return isIdle && o.r.Prompt != nil && o.r.Prompt.Allow()
 }
 
 // read asks for the power state, and waits for limit at most. A BMC that answers with an error, or not at all, yields no state.
