@@ -185,5 +185,11 @@ func TestAVerificationKeepsNothingWithoutItsClosingReading(t *testing.T) { // I2
 			return ""
 		})
 		assert.Equal(t, node.Done{State: node.PowerOff, Learned: &node.Learned{}}, r.verify(0))
+
+		readings.Store(0)
+		expecting := r.op(0)
+		expecting.n.DriverInfo[node.ExpectedSerialKey] = "SIM-0"
+		done, _ := expecting.verify()
+		assert.Contains(t, done.ReadErr, "the serial number could not be confirmed") // F6
 	})
 }

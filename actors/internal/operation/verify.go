@@ -60,6 +60,8 @@ func (o *Op) verify() (node.Done, bool) {
 		return node.Done{}, false
 	case errors.Is(err, bmc.ErrOtherMachine):
 		return node.Done{ReadErr: "another machine has begun to answer at the BMC's address: check the address, and try again"}, true
+	case err != nil && o.needsSerial(nil): // F6: a verification is the only comparison
+		return node.Done{ReadErr: "the serial number could not be confirmed, so try again: " + err.Error()}, true
 	case err != nil: // the login works, but nothing shows whose settings these are
 		o.r.Logger.Info("the BMC did not show its machine again, so its settings are dropped", "node", o.n.UUID, "error", err)
 		return node.Done{State: state, Learned: &node.Learned{}}, true
