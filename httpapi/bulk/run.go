@@ -131,7 +131,7 @@ func (x *run) loop(ctx context.Context) error {
 			j.WaveEndedAt = time.Now().UTC()
 		}
 		pauses := j.BetweenWaves() && !j.Spec.DryRun && time.Now().Before(nextWave)
-		if !pauses && !j.NeedsContinue() {
+		if !pauses && !j.NeedsContinue() && !x.Jobs.givesWay(j) {
 			issueTickets(j, &tx)
 		}
 		if j.UnderWay() == 0 && j.Startable() == 0 {

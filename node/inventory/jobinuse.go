@@ -36,6 +36,12 @@ func (s *JobSpec) Request() node.Msg {
 	}
 }
 
+// MayStart reports whether the job's requests can start machines.
+func (s *JobSpec) MayStart() bool {
+	const boots = gate.Starts | gate.Provisions | gate.Offers | gate.EndsInstance | gate.Examines | gate.Resumes
+	return !s.DryRun && (s.RestoresPower() || node.DeclaredActs(s.Request()).Has(boots))
+}
+
 // Loses reports whether the job's request would stop, tear down or delete a machine in use. These are the machines that ExpectInUse counts.
 func (s *JobSpec) Loses(n *node.Node) bool {
 	return protection.HarmOf(n, s.Request(), nil) != gate.Harmless

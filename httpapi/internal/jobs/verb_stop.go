@@ -107,7 +107,7 @@ func (w work) startingJobs(targets []inventory.JobTarget) (warnings []string) {
 		chosen[t.UUID] = t.UUID != ""
 	}
 	for _, job := range w.s.Jobs.List() {
-		if job.State != inventory.JobRunning || !mayStart(job.Spec) || !getJob.Allows(w.c.Who, policy.Target{Owner: job.Project}) {
+		if job.State != inventory.JobRunning || !job.Spec.MayStart() || !getJob.Allows(w.c.Who, policy.Target{Owner: job.Project}) {
 			continue
 		}
 		open, _ := w.s.Jobs.Results(job, 0, job.Total, inventory.ItemPending, inventory.ItemRunning) // a plan does not fail for a warning
@@ -118,9 +118,4 @@ func (w work) startingJobs(targets []inventory.JobTarget) (warnings []string) {
 		}
 	}
 	return warnings
-}
-
-func mayStart(spec inventory.JobSpec) bool {
-	const boots = gate.Starts | gate.Provisions | gate.Offers | gate.EndsInstance | gate.Examines | gate.Resumes
-	return !spec.DryRun && (spec.RestoresPower() || node.DeclaredActs(spec.Request()).Has(boots))
 }
