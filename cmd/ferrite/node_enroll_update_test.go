@@ -249,7 +249,7 @@ func TestSerialNumbersRevealSwappedRows(t *testing.T) {
 
 	succeeds(t, "node maintenance off n0")
 	bmcs.BMC(0).SetPassword("another")
-	assert.Regexp(t, `(?s)^1\n.*n0 failed: it was changed, but its BMC has not shown the serial number "sim-0".*refused.*the node is in maintenance`, updateWith(t, rows(0), ""))
+	assert.Regexp(t, `(?s)^1\n.*n0 failed: it was changed; its BMC has not shown the serial number "sim-0".*refused.*the node is in maintenance`, updateWith(t, rows(0), ""))
 }
 
 func TestAFileCorrectsOrDropsTheExpectedSerialNumber(t *testing.T) {

@@ -53,7 +53,7 @@ func (w *changeWriter) compareNewBMC(ctx context.Context, c *enroll.Change) (end
 	case err != nil:
 		return "", fmt.Errorf(`it was changed, but not compared: check the serial number in "ferrite node inventory NAME --refresh": %w`, err)
 	case verdict.Error != "":
-		return "", batch.NotSent(errors.New("it was changed, but " + verdict.Error))
+		return "", batch.NotSent(errors.New("it was changed; " + verdict.Error))
 	}
 	return "changed" + serialNote(verdict.SerialCheck), nil
 }
