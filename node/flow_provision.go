@@ -86,7 +86,7 @@ func (n *Node) WayToPower(target PowerState) string {
 	if !n.AbortSwitchesOff(target) {
 		return ""
 	}
-	return ` The action "abort" ends a cleaning in state "clean wait", and switches the machine off. So does a power-off with --keep-off.`
+	return ` The action "abort" ends a cleaning in state "clean wait", and switches the machine off. So does "ferrite node power off NODE --keep-off REASON".`
 }
 
 // Allows reports whether the node's state allows a request.

@@ -17,7 +17,7 @@ import (
 
 // This file takes a machine that is kept off to that state, and back (P15). The gate stops its starts.
 
-const outdatedKeepOff = `The record may be older than a "ferrite node power restore", so the power is not cut. Repeat the power-off with --keep-off, or restore the machine.`
+const outdatedKeepOff = `The record may be older than a "ferrite node power restore", so the power is not cut. Repeat "ferrite node power off NODE --keep-off REASON", or restore the machine.`
 
 // onKeepOff needs no lock, and no protection refuses it.
 func (s *step) onKeepOff(m node.KeepOff) (node.Decision, error) {

@@ -132,13 +132,13 @@ func (m *Runner) betweenHooks(ctx context.Context, wave []string, results *outco
 		return err
 	}
 	send(m.stillSelected(ctx, wave, results)) // a drain may take hours
-	if ctx.Err() != nil {
-		return nil
+	if ctx.Err() == nil {
+		err = h.close(ctx, meter, slices.DeleteFunc(slices.Clone(wave), func(name string) bool {
+			cause := results.causeOf(name)
+			return cause.Code != errcode.Unconfirmed && cause.Retry != errcode.IfIdempotent
+		}))
 	}
-	return h.close(ctx, meter, slices.DeleteFunc(slices.Clone(wave), func(name string) bool {
-		cause := results.causeOf(name)
-		return cause.Code != errcode.Unconfirmed && cause.Retry != errcode.IfIdempotent
-	}))
+	return err
 }
 
 const repeatCommand = "repeat the command for the nodes that were not asked"

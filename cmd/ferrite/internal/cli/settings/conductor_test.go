@@ -85,7 +85,7 @@ func other(o config.Option) string {
 		"advertise_address": "127.0.0.1", "join": "127.0.0.2:7946", "clean_step_priority_override": "deploy.erase_devices:0",
 		"automated_cleaning_runbook_by_resource_class": "gpu:CUSTOM_A",
 		"api.disallow_clean_steps":                     "firmware.update", "api.disallow_deploy_steps": "firmware.update", "api.disallow_service_steps": "firmware.update",
-		"repeatable_agent_steps": "deploy.burnin_cpu", "harmless_agent_steps": "deploy.example_sleep",
+		"repeatable_agent_steps": "deploy.burnin_cpu", "harmless_agent_steps": "deploy.example_sleep", "erasure_retention": "77h",
 	}
 	switch {
 	case special[o.Key] != "":

@@ -87,6 +87,6 @@ func waitingAdvice(ctx context.Context, api *client.Client, job *client.Job) (st
 	return fmt.Sprintf(`Wave %[2]d (%[3]s) waits to be continued. The job is canceled at %[4]s otherwise.
 If a command with --before or --after has died, %[5]s may still be drained.
 To start the wave without them: ferrite job continue %[1]s --wave %[2]d
-To go on with them: ferrite job cancel %[1]s, then ferrite job retry %[1]s --before ... --after ...
+To go on with them: ferrite job cancel %[1]s; then ferrite job retry %[1]s --before ... --after ...
 `, job.UUID, job.WaitingWave, next, job.WaitingUntil.Format(time.RFC3339), drained), nil
 }
