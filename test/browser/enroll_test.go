@@ -129,7 +129,7 @@ func TestEnrollAgainWithACorrectedFile(t *testing.T) {
 	p.sees("[role=alert]", "^rack.csv has changed or moved since you chose it. Choose it again.$")
 	p.checkFile(file)
 	p.sees("[role=status]", "login again only if its verification has failed")
-	p.sees("td", "keeps other values of owner: leave those columns out")
+	p.sees("td", "Not changed, because the node is enrolled already: owner.$")
 	p.click("Enroll 1 machine")
 	p.sees("[role=status]", "^Enrolled 0 of 1 machine, 1 failed.$")
 	p.sees("td", "keeps other values of owner: leave those columns out")
