@@ -131,9 +131,22 @@ type nodeResult struct {
 }
 
 func ferrite(args ...string) (code int, out, errOut string) {
-	var o, e bytes.Buffer
+	var o bytes.Buffer
+	var e sharedOutput
 	code = run(args, &o, &e)
-	return code, o.String(), e.String()
+	return code, o.String(), e.text.String()
+}
+
+// sharedOutput takes writes from several goroutines, as the standard error of a process does.
+type sharedOutput struct {
+	mu   sync.Mutex
+	text bytes.Buffer
+}
+
+func (s *sharedOutput) Write(p []byte) (int, error) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	return s.text.Write(p)
 }
 
 func TestNodeListOfManyPages(t *testing.T) {
