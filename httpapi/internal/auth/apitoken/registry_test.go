@@ -61,7 +61,7 @@ func TestUsesAreStoredRarely(t *testing.T) {
 		for range 36_000 { // an hour
 			r.NoteUse(r.Find("a"), time.Now())
 			r.NoteUse(r.Find("b"), time.Now())
-			time.Sleep(100 * time.Millisecond)
+			wait(100 * time.Millisecond) // a commit that is due at this instant must not come between the two uses
 		}
 		assert.InDelta(r.t, 12, int(r.store.Applied()-before), 1)
 		assert.WithinDuration(r.t, time.Now(), r.Find("b").LastUsed, useResolution+gatherUses)
