@@ -79,7 +79,7 @@ func (d driver) SetBootDevice(ctx context.Context, n *node.Node, device string, 
 		return nil, refusal(n, node.Invalid, "Invalid boot device %s specified.", device)
 	}
 	l := &node.Learned{Internal: map[string]any{storedDevice: nil}}
-	ctx = bmc.WithLook(ctx, new(bmc.Look))
+	ctx = d.resumeLook(ctx, n)
 	if err := d.syncBoot(ctx, n, persistent, p, l); err != nil {
 		return nil, err
 	}

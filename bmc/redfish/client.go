@@ -86,6 +86,7 @@ type Client struct {
 	kvm    *kvm.Pool
 	host   *bmc.Host // nil = no conductor has started it
 	drives *sync.Map // see withDrives
+	sights *sync.Map // see leaveSight
 	shells *shells.File
 	shelf  *biosregistry.Shelf
 }
@@ -98,7 +99,8 @@ func New(cfg Config) *Client {
 	file := new(shells.File)
 	file.Rows(cfg.SSHShellsFile, cfg.Logger) // it may break before the first console opens
 	return &Client{
-		cfg: cfg, engine: engine.New(cfg.Config), kvm: kvm.New(cfg.KVM), drives: new(sync.Map), shells: file, shelf: biosregistry.NewShelf(),
+		cfg: cfg, engine: engine.New(cfg.Config), kvm: kvm.New(cfg.KVM), shells: file, shelf: biosregistry.NewShelf(),
+		drives: new(sync.Map), sights: new(sync.Map),
 	}
 }
 

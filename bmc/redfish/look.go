@@ -10,9 +10,11 @@ import (
 	"sync"
 	"time"
 
+	"ferrite/bmc"
 	"ferrite/bmc/redfish/engine"
 	"ferrite/bmc/redfish/internal/look"
 	"ferrite/bmc/redfish/resource"
+	"ferrite/node"
 )
 
 // How old an answer may be.
@@ -61,6 +63,36 @@ func (l *sharedLook) keep(s sight, replaces bool) {
 	if replaces || l.first.system == nil {
 		l.first = s
 	}
+}
+
+// leaveSight keeps the last reading of a flow's call for its next step, for as long as a command may take it.
+func (m *machine) leaveSight(succeeded bool) {
+	if !m.inFlow() {
+		return
+	}
+	sights, flow := m.driver.sights, m.node.Intent.ID
+	compared := m.by.Pin != nil && !m.readAt.IsZero() && !m.isPartial()
+	if !succeeded || !compared {
+		sights.Delete(flow)
+		return
+	}
+	s := &sight{m.system, *m.by.Pin, m.readAt}
+	sights.Store(flow, s)
+	time.AfterFunc(sightAge, func() { sights.CompareAndDelete(flow, s) })
+}
+
+// resumeLook begins a look with the reading that the flow's last call has left, if there is one.
+func (d driver) resumeLook(ctx context.Context, n *node.Node) context.Context {
+	ctx = bmc.WithLook(ctx, new(bmc.Look))
+	if n.Intent == nil {
+		return ctx
+	}
+	if left, _ := d.sights.LoadAndDelete(n.Intent.ID); left != nil {
+		if s := left.(*sight); time.Since(s.read) <= sightAge {
+			bmc.LookOf(ctx, beginLook).keep(*s, true)
+		}
+	}
+	return ctx
 }
 
 // begin reads the system, unless the operation has just done so. A command still goes over a connection on which the system has been

@@ -86,6 +86,27 @@ func TestOnlyOnePromptCommandTakesTheReadingOfALook(t *testing.T) {
 	})
 }
 
+func TestAStepTakesTheLastReadingOfItsFlow(t *testing.T) {
+	onFakeClock(t, func(t *testing.T) {
+		r := newRig(t, "hpe")
+		inFlow := func(id string) { r.n.Intent = &node.Intent{ID: id, Steps: make([]node.StepSpec, 1)} }
+		ejectReadsFirst := func() bool {
+			return pathsOf(r.bmc, func() { ok(t, r.DetachMedia(t.Context(), r.n, nil, permit)) })[0] == r.bmc.SystemPath()
+		}
+		for name, between := range map[string]func(){
+			"":             func() {},
+			"a pause":      func() { time.Sleep(sightAge + time.Millisecond) },
+			"a command":    func() { ok(t, r.SetPower(t.Context(), r.n, bmc.On, permit)) },
+			"another flow": func() { inFlow("other") },
+		} {
+			inFlow("flow")
+			must(r.PowerState(t.Context(), r.n))
+			between()
+			assert.Equal(t, name != "", ejectReadsFirst(), name)
+		}
+	})
+}
+
 func TestRememberedFactsAreForgotten(t *testing.T) {
 	for name, event := range map[string]func(*rig){
 		"a missing resource": func(r *rig) {

@@ -48,6 +48,7 @@ type machine struct {
 	by     engine.Caller
 	permit bmc.Permit // nil = nothing can be changed
 	system object     // as read last
+	readAt time.Time  // of system; zero = the call has not read it since its last change
 
 	options []object // see bootOptions
 
@@ -85,6 +86,7 @@ func (d driver) call(ctx context.Context, n *node.Node, command string, p bmc.Pe
 		if err != nil && p != nil { // something that is remembered may be the cause
 			m.client.Forget()
 		}
+		m.leaveSight(err == nil)
 		return err
 	})
 }
@@ -147,7 +149,7 @@ func (m *machine) readSystem() error {
 			system["PowerState"] = standard
 		}
 		if err == nil {
-			m.system = system
+			m.system, m.readAt = system, time.Now()
 		}
 		return err
 	})

@@ -38,7 +38,7 @@ func (d driver) MediaSlots(ctx context.Context, n *node.Node) ([]node.MediaSlot,
 
 // AttachMedia empties the device's slots and inserts the image into the first one that accepts it.
 func (d driver) AttachMedia(ctx context.Context, n *node.Node, device, url string, p bmc.Permit) error {
-	return d.call(ctx, n, "insert virtual media", p, func(m *machine) error {
+	return d.call(d.resumeLook(ctx, n), n, "insert virtual media", p, func(m *machine) error {
 		return m.withDrives(func() error { return m.attach(device, url) })
 	})
 }
@@ -168,7 +168,7 @@ func (m *machine) holds(path string, medium bool) readBack {
 
 // DetachMedia ejects the given devices, or all.
 func (d driver) DetachMedia(ctx context.Context, n *node.Node, devices []string, p bmc.Permit) error {
-	return d.call(ctx, n, "eject virtual media", p, func(m *machine) error { return m.detach(devices) })
+	return d.call(d.resumeLook(ctx, n), n, "eject virtual media", p, func(m *machine) error { return m.detach(devices) })
 }
 
 func (m *machine) detach(devices []string) error {
@@ -177,11 +177,11 @@ func (m *machine) detach(devices []string) error {
 
 // ejectEverywhere reads the managers' slots after those of the system are empty, because many BMCs show the same drives in both places.
 func (m *machine) ejectEverywhere(devices []string) error {
-	own, err := m.Members(m.system.Link("VirtualMedia"))
+	own, err := m.looking().Members(m.system.Link("VirtualMedia"))
 	if err := cmp.Or(err, m.ejectDevices(own, devices)); err != nil {
 		return err
 	}
-	others, err := m.managerSlots()
+	others, err := m.looking().managerSlots(own != nil)
 	if own != nil && resource.Status(err) != 0 { // that place is deprecated
 		return nil
 	}

@@ -17,9 +17,10 @@ var mediaTypes = map[string][]string{node.MediaCD: {"CD", "DVD"}, node.MediaDisk
 
 // slots returns the system's virtual drives, or else those of its managers.
 func (m *machine) slots() ([]object, error) {
+	m = m.looking()
 	slots, err := m.Members(m.system.Link("VirtualMedia"))
 	if err == nil && slots == nil {
-		slots, err = m.managerSlots()
+		slots, err = m.managerSlots(false)
 	}
 	if err == nil {
 		var paths []string
@@ -36,16 +37,20 @@ func (m *machine) slotsKey() string { return m.system.Link() + " drives" }
 // knownSlots is slots without the search for them, if that was made lately.
 func (m *machine) knownSlots() ([]object, error) {
 	paths := m.client.Recall(m.slotsKey(), time.Now().Add(-listAge))
-	slots, err := m.All(paths)
+	slots, err := m.looking().All(paths)
 	if err == nil && (paths == nil || len(slots) < len(paths)) {
 		return m.slots()
 	}
 	return slots, err
 }
 
-func (m *machine) managerSlots() (slots []object, _ error) {
+// managerSlots returns the drives of the managers. One may link to the list of the system, which the caller may have seen.
+func (m *machine) managerSlots(seenOwn bool) (slots []object, _ error) {
 	managers, err := m.All(m.managerPaths())
 	for _, manager := range managers {
+		if seenOwn && manager.Link("VirtualMedia") == m.system.Link("VirtualMedia") {
+			continue
+		}
 		more, err := m.Members(manager.Link("VirtualMedia"))
 		if err != nil {
 			return nil, err

@@ -87,7 +87,7 @@ func (m *machine) whileBusy(try func() error) error {
 
 // sendIf is send for a request that may be safe now and harmful a moment later: check is asked before each try.
 func (m *machine) sendIf(r engine.Request, check func() error) (answer engine.Response, err error) {
-	r.Permit, m.commanded = m.permit, true
+	r.Permit, m.commanded, m.readAt = m.permit, true, time.Time{}
 	err = m.repeat(func(err error) int { return triesOf(r, err) }, func() error {
 		if err := check(); err != nil {
 			return err
