@@ -135,7 +135,7 @@ type nodeActor struct {
 	off     offClock
 
 	idleTimer *time.Timer // nil = no idleCheck is on its way
-	beatTimer *time.Timer // until the agent is asked; nil = no heartbeat is needed
+	beats     heartbeats
 
 	gone       bool // its seat is removed, and it is about to stop; forwards late messages
 	guest      bool // here only to release the node by force
@@ -169,7 +169,7 @@ func (a *nodeActor) Receive(c actor.Context) {
 		a.committed(c, m)
 		a.work(c)
 	case *call, *outcome, *changed, *expired, *readDone, *proved, *again, *review, *retold, *taskWatched,
-		*lineDue, *restoreTurn, *cleanUpDue, *offDue, *heartbeatOverdue, *agentAnswered:
+		*lineDue, *restoreTurn, *cleanUpDue, *offDue, *conductorLost, *heartbeatOverdue, *agentAnswered:
 		if o, ok := m.(*outcome); ok && o.sample && a.commit != nil {
 			a.f.settled(o) // the sweep will read again; the reading may be older than the commit (P3)
 			return
@@ -228,6 +228,8 @@ func (a *nodeActor) handle(c actor.Context, m any) {
 		a.reviewed(c)
 	case *taskWatched:
 		a.watching = false
+	case *conductorLost:
+		a.beats.doubt()
 	case *heartbeatOverdue:
 		a.askAgent()
 	case *agentAnswered:
@@ -418,7 +420,7 @@ func (a *nodeActor) step(meta node.Meta, m node.Msg) (node.Decision, error) {
 	d, err := rules.Step(env, a.n, whole)
 	if _, beats := m.(node.Heartbeat); beats && err == nil {
 		a.heard = env.Now
-		a.askAgentIn(overdueAfter())
+		a.beats.arrived()
 	}
 	var e *node.Error
 	if errors.As(err, &e) && e.Node == "" {

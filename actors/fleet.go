@@ -14,6 +14,7 @@ import (
 	"github.com/asynkron/protoactor-go/actor"
 	"github.com/asynkron/protoactor-go/eventstream"
 	"golang.org/x/sync/singleflight"
+	"golang.org/x/time/rate"
 
 	"ferrite/actors/internal/drivercheck"
 	"ferrite/actors/internal/family"
@@ -69,6 +70,9 @@ type Fleet struct {
 	stats     counters
 	times     latency.Table
 
+	members        atomic.Pointer[[]node.Owner] // see hasLostMember
+	earlyQuestions *rate.Limiter                // see askAgent
+
 	unsummarized nodeSet // see restoreSummaries
 }
 
@@ -118,6 +122,7 @@ func New(cfg Config) *Fleet {
 	}
 	f.readSlots = make(chan struct{}, maxSensorReads)
 	f.restores = make(chan struct{}, restoreTurns)
+	f.earlyQuestions = rate.NewLimiter(earlyQuestionRate, earlyQuestionRate)
 	f.flows = flow.New(cfg.Store, f.skills)
 	return f
 }

@@ -5,6 +5,8 @@ package actors
 
 import (
 	"math/rand/v2"
+	"slices"
+	"sync/atomic"
 	"time"
 
 	"github.com/asynkron/protoactor-go/actor"
@@ -13,8 +15,8 @@ import (
 	"ferrite/node"
 )
 
-// An agent sends its heartbeats to one address, which may be that of a dead conductor. So the owner of a node asks the agent when they
-// are overdue, and its answer counts as a heartbeat. Silence changes nothing: the deadline of the flow decides about that (ADR 43).
+// An agent sends its heartbeats to one address, which may be that of a dead conductor. So the owner of a node asks the agent until one
+// arrives, and its answer counts as a heartbeat. Silence changes nothing: the deadline of the flow decides about that (ADR 43).
 
 // The pauses between an agent's heartbeats, given the 300 s that a lookup allows (spec agent.md section 3).
 const (
@@ -22,7 +24,24 @@ const (
 	longestBeatPause  = 180 * time.Second
 )
 
+const (
+	askPause = 10 * time.Second // between two questions to an agent whose heartbeats are missing
+
+	// earlyQuestionRate is how many questions a conductor asks in a second beyond the usual pace of heartbeats.
+	earlyQuestionRate = 200
+)
+
+// heartbeats is what an actor knows of its agent's heartbeats. It lasts across the steps of a flow.
+type heartbeats struct {
+	timer  *time.Timer // until the agent is asked; nil = no heartbeat is needed
+	due    time.Time   // from then on, a question is not early
+	arrive bool        // one has come to this actor, and since then none was overdue and no conductor was lost
+	asking atomic.Bool // a question is under way; its goroutine clears that
+}
+
 type (
+	// conductorLost tells the actor of a node with an operation that a conductor has gone.
+	conductorLost struct{}
 	// heartbeatOverdue makes an actor ask its node's agent.
 	heartbeatOverdue struct{}
 	// agentAnswered says that the agent of a record has answered, by the certificate and with the token that this record has.
@@ -52,36 +71,71 @@ func (a *nodeActor) needsHeartbeats() bool {
 
 // timeHeartbeats runs the timer for as long as heartbeats are needed. It follows the record, so it also starts after a takeover.
 func (a *nodeActor) timeHeartbeats() {
-	switch needed := a.needsHeartbeats(); {
-	case needed && a.beatTimer == nil:
+	switch b, needed := &a.beats, a.needsHeartbeats(); {
+	case needed && b.timer == nil:
 		self, uuid, f := a.seat, a.uuid, a.f
-		a.beatTimer = time.AfterFunc(overdueAfter(), func() { f.post(uuid, self, &heartbeatOverdue{}) })
-	case !needed && a.beatTimer != nil:
-		a.beatTimer.Stop()
-		a.beatTimer = nil
+		b.due = time.Now().Add(overdueAfter())
+		b.timer = time.AfterFunc(b.firstPause(), func() { f.post(uuid, self, &heartbeatOverdue{}) })
+	case !needed && b.timer != nil:
+		b.timer.Stop()
+		b.timer = nil
 	}
 }
 
-// askAgentIn moves the timer, if it runs.
-func (a *nodeActor) askAgentIn(pause time.Duration) {
-	if a.beatTimer != nil {
-		a.beatTimer.Reset(pause)
+// firstPause returns the time until the next question. It is random, because a loss concerns thousands of nodes at once.
+func (b *heartbeats) firstPause() time.Duration {
+	if b.arrive {
+		return time.Until(b.due)
 	}
+	return failpoint.Hurry(askPause/2 + rand.N(askPause/2))
+}
+
+// askIn moves the timer, if it runs.
+func (b *heartbeats) askIn(pause time.Duration) {
+	if b.timer != nil {
+		b.timer.Reset(pause)
+	}
+}
+
+// arrived notes one of the agent's own heartbeats.
+func (b *heartbeats) arrived() {
+	b.arrive, b.due = true, time.Now().Add(overdueAfter())
+	b.askIn(b.firstPause())
+}
+
+// doubt follows the loss of a conductor, which may be the one that the agent calls.
+func (b *heartbeats) doubt() {
+	b.arrive = false
+	b.askIn(b.firstPause())
+}
+
+// hasLostMember reports whether a conductor has gone since the last call.
+func (f *Fleet) hasLostMember() bool {
+	now := f.cfg.Members()
+	before := f.members.Swap(&now)
+	return before != nil && slices.ContainsFunc(*before, func(o node.Owner) bool { return !slices.Contains(now, o) })
 }
 
 // askAgent asks the node's agent whether it runs. That only reads, and needs no permit.
 func (a *nodeActor) askAgent() {
-	a.askAgentIn(usualBeatPause())
-	if !a.needsHeartbeats() {
+	n, b, self, f := a.n, &a.beats, a.seat, a.f
+	b.arrive = false
+	b.askIn(failpoint.Hurry(askPause))
+	if !a.needsHeartbeats() || b.asking.Load() {
 		return
 	}
-	n, self, f := a.n, a.seat, a.f
+	if time.Now().Before(b.due) && !f.earlyQuestions.Allow() {
+		return
+	}
+	b.due = time.Now().Add(usualBeatPause())
 	d := f.driver(n, "deploy")
 	if d == nil || d.Prober == nil || !f.running.begin() {
 		return
 	}
+	b.asking.Store(true)
 	go func() {
 		defer f.running.end()
+		defer b.asking.Store(false)
 		defer f.catch(new(error), "a read failed in our own code", "node", n.UUID)
 		if d.Prober.AgentAnswers(f.ctx, n) {
 			f.post(n.UUID, self, &agentAnswered{rev: n.Rev})
@@ -100,5 +154,6 @@ func (a *nodeActor) takeAnswer(c actor.Context, m *agentAnswered) {
 		Callback: node.Text(info[node.AgentURLKey]), Version: node.Text(info[node.AgentVersionKey]),
 		Token: node.Text(info[node.AgentTokenKey]), Certificate: node.Text(info[node.AgentCAKey]),
 	}})
-	a.askAgentIn(usualBeatPause()) // the agent's own heartbeats are still overdue
+	a.beats.arrive, a.beats.due = false, time.Now().Add(usualBeatPause()) // the agent's own heartbeats are still missing
+	a.beats.askIn(failpoint.Hurry(askPause))
 }

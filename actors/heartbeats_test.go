@@ -21,6 +21,7 @@ type mutedAgent struct {
 	*world
 	id     string
 	asked  atomic.Int32
+	alone  atomic.Bool // the other conductor is gone
 	answer atomic.Pointer[func() bool]
 }
 
@@ -34,7 +35,15 @@ func (a *mutedAgent) AgentAnswers(context.Context, *node.Node) bool {
 func newMutedAgent(t *testing.T, answer func() bool) *mutedAgent {
 	a := &mutedAgent{}
 	a.answer.Store(&answer)
-	a.world = newWorld(t, func(c *Config) { c.Drivers["fake"].Prober = a })
+	a.world = newWorld(t, func(c *Config) {
+		c.Drivers["fake"].Prober = a
+		c.Members = func() []node.Owner {
+			if a.alone.Load() {
+				return []node.Owner{c.Self}
+			}
+			return []node.Owner{c.Self, {Name: "other", Incarnation: 77}}
+		}
+	})
 	a.id = a.manageable()
 	var steps []node.StepSpec
 	for range 40 {
@@ -66,22 +75,52 @@ func TestAnAgentIsAskedOnlyWhenItsHeartbeatsAreOverdue(t *testing.T) {
 		require.Zero(t, a.asked.Load())
 
 		n := a.after(210 * time.Second)
-		require.EqualValues(t, 1, a.asked.Load())
-		require.Len(t, n.Paused.Steps, len(before.Paused.Steps)-1)
-		a.must(a.id, agentsBeat) // its own heartbeats are still accepted
+		asked := int(a.asked.Load())
+		require.InDelta(t, 2, asked, 1, "after 185 to 210 s, and then every 10 s")
+		require.Len(t, n.Paused.Steps, len(before.Paused.Steps)-asked)
+		require.LessOrEqual(t, len(a.after(time.Minute).Paused.Steps), len(n.Paused.Steps)-6, "the next steps do not wait anew")
+
+		a.must(a.id, agentsBeat) // its own heartbeats are still accepted, and end the questions
+		a.asked.Store(0)
+		a.after(longestBeatPause)
+		require.Zero(t, a.asked.Load())
 
 		require.Equal(t, node.Manageable, a.after(3*time.Hour).ProvisionState)
 		a.letActorsStop() // S22
 	})
 }
 
-func TestASilentAgentIsAskedAtItsUsualPaceAndChangesNothing(t *testing.T) {
+func TestAnAgentIsAskedFromTheLossOfAConductorOn(t *testing.T) {
+	t.Parallel()
+	bubble.Test(t, func(t *testing.T) {
+		a := newMutedAgent(t, func() bool { return true })
+		a.f.Reconcile()
+		before := a.after(time.Minute)
+		require.Zero(t, a.asked.Load())
+
+		a.alone.Store(true)
+		a.f.Reconcile()
+		require.LessOrEqual(t, len(a.after(30*time.Second).Paused.Steps), len(before.Paused.Steps)-3)
+	})
+}
+
+func TestAConductorWithTooManyQuestionsAsksAtTheUsualPace(t *testing.T) {
+	t.Parallel()
+	bubble.Test(t, func(t *testing.T) {
+		a := newMutedAgent(t, func() bool { return false })
+		a.f.earlyQuestions.SetBurst(0)
+		a.after(25 * time.Minute)
+		require.InDelta(t, 11.5, a.asked.Load(), 3.5, "once after 185 to 210 s, and then every 90 to 180 s")
+	})
+}
+
+func TestASilentAgentChangesNothing(t *testing.T) {
 	t.Parallel()
 	bubble.Test(t, func(t *testing.T) {
 		a := newMutedAgent(t, func() bool { return false })
 		before := a.after(time.Second)
 		require.Equal(t, before.Rev, a.after(25*time.Minute).Rev)
-		require.InDelta(t, 11.5, a.asked.Load(), 3.5, "once after 185 to 210 s, and then every 90 to 180 s")
+		require.InDelta(t, 131, a.asked.Load(), 2, "once after 185 to 210 s, and then every 10 s")
 
 		a.after(6 * time.Minute)
 		a.f.Reconcile()
@@ -109,7 +148,8 @@ func TestAnAnswerAboutAnOlderRecordIsDropped(t *testing.T) {
 		answers := make(chan bool)
 		a := newMutedAgent(t, func() bool { return <-answers })
 		defer close(answers)
-		a.after(211 * time.Second)
+		a.after(5 * time.Minute)
+		require.EqualValues(t, 1, a.asked.Load(), "one question at a time")
 		a.must(a.id, agentsBeat)
 		before := a.after(time.Second)
 

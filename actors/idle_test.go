@@ -56,7 +56,7 @@ func TestEveryFieldOfAnActorHasAFate(t *testing.T) { // S22
 		"awaited", "gaveWay", "off",
 	}
 	survive := []string{"f", "uuid", "seat", "n", "fence", "heard", "console", "hasLine", "backoff"}
-	unusedWhileIdle := []string{"now", "effect", "line", "idleTimer", "beatTimer", "unstorable", "endTurn"}
+	unusedWhileIdle := []string{"now", "effect", "line", "idleTimer", "beats", "unstorable", "endTurn"}
 
 	var fields []string
 	for _, of := range []reflect.Type{reflect.TypeFor[nodeActor](), reflect.TypeFor[consoleState]()} {

@@ -22,10 +22,14 @@ func (f *Fleet) Reconcile() int {
 
 // Rebalance is like Reconcile, but also returns how many nodes were asked to leave. They leave once they are idle.
 func (f *Fleet) Rebalance() (gained, left int) {
-	var missing, asked []string
+	var missing, asked, withAgents []string
+	hasLost := f.hasLostMember()
 	trust := f.cfg.Doubts.Trust() // it reads the clock
 	f.cfg.Store.Nodes(nil, func(n *node.Node) bool {
 		wanted, here := f.cfg.Wanted(n), f.seatOf(n.UUID) != nil
+		if hasLost && here && operationOf(n) != nil {
+			withAgents = append(withAgents, n.UUID)
+		}
 		switch {
 		case wanted && !here:
 			missing = append(missing, n.UUID)
@@ -42,6 +46,9 @@ func (f *Fleet) Rebalance() (gained, left int) {
 	}
 	for _, uuid := range asked {
 		f.post(uuid, nil, &review{})
+	}
+	for _, uuid := range withAgents {
+		f.post(uuid, nil, &conductorLost{})
 	}
 	return len(missing), left
 }
