@@ -38,6 +38,7 @@ type api struct {
 	asked   map[string]int
 	answers map[string]int // status of the next answer by path, once
 	script  string         // "" = 404
+	ramdisk []byte
 	beaten  chan beat
 }
 
@@ -87,7 +88,11 @@ func (a *api) serve(w http.ResponseWriter, r *http.Request) {
 	switch {
 	case r.URL.Path == "/":
 		fmt.Fprint(w, `{"default_version":{"version":"1.115"}}`)
-	case r.URL.Path == "/kernel" || r.URL.Path == "/ramdisk":
+	case r.URL.Path == "/kernel":
+	case r.URL.Path == "/ramdisk":
+		a.mu.Unlock() // a slow download holds up no other request
+		defer a.mu.Lock()
+		_, _ = w.Write(a.ramdisk)
 	case strings.HasPrefix(r.URL.Path, "/boot/mac/") && a.script != "":
 		fmt.Fprint(w, a.script)
 	case r.URL.Path == "/v1/lookup" && version == "1.62":

@@ -21,6 +21,8 @@ type Config struct {
 	Boot    time.Duration
 	Step    time.Duration     // duration of a step or another long command
 	Erase   time.Duration     // of the step erase_devices; 0 = as the profile or Step says
+	Start   time.Duration     // from the end of the ramdisk's download to the start of its agent
+	Link    float64           // Mbit/s that all downloads of boot files and images share; 0 = no limit, and boot files are only looked for
 	Speed   float64           // divides the agents' pauses: between heartbeats, between retries and before power off
 	Faults  map[Fault]float64 // share of machines with each fault
 	Seed    int64
@@ -62,6 +64,12 @@ func (c Config) Validate() error {
 	}
 	if c.Erase < 0 {
 		return fmt.Errorf("agents: erase is %s: wanted 0 or more", c.Erase)
+	}
+	if c.Start < 0 {
+		return fmt.Errorf("agents: start is %s: wanted 0 or more", c.Start)
+	}
+	if c.Link != 0 && !(c.Link >= 0.001) {
+		return fmt.Errorf("agents: link is %v: wanted at least 0.001 Mbit/s, or 0 for no limit", c.Link)
 	}
 	if !(c.Speed > 0 && c.Speed <= 1e6) {
 		return fmt.Errorf("agents: speed is %v: wanted more than 0, 1 being that of real agents", c.Speed)

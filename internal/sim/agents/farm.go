@@ -31,6 +31,7 @@ type Farm struct {
 	shown    string // certificate of the port, PEM
 	other    string // a certificate that no agent presents
 	client   *http.Client
+	link     Link
 	slots    chan struct{} // requests to API and boot servers that are under way
 
 	ctx    context.Context // ends with the farm
@@ -73,7 +74,7 @@ func New(cfg Config, fleet *sim.Fleet) (*Farm, error) {
 		return nil, fmt.Errorf("agents: listening on %s: %w; stop what holds the port or choose another", cfg.Listen, err)
 	}
 	f := &Farm{cfg: cfg, fleet: fleet, machines: make([]machine, fleet.Len()), listener: ln, shown: shown, other: other, slots: make(chan struct{}, requests)}
-	f.profile = fleet.Config().Profile
+	f.profile, f.link.Mbit = fleet.Config().Profile, cfg.Link
 	f.ctx, f.cancel = context.WithCancel(context.Background())
 	f.client = &http.Client{Transport: &http.Transport{
 		DialContext: cfg.Network.DialContext, MaxIdleConnsPerHost: requests, IdleConnTimeout: 30 * time.Second,

@@ -207,7 +207,7 @@ func (p *process) check(d *Disk, info imageInfo) error {
 		return fmt.Errorf("status %d: %w", res.StatusCode, errFatal)
 	}
 	sum, want := summer(info)
-	body := bufio.NewReader(res.Body)
+	body := bufio.NewReader(p.m.throughLink(res.Body))
 	first, _ := body.Peek(512) // an error comes again
 	d.partitioned = len(first) == 512 && bytes.HasSuffix(first, []byte{0x55, 0xaa})
 	d.unsafe = unsafeQCOW2(first)

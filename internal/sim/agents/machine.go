@@ -150,6 +150,8 @@ func (m *machine) boot(life int, device string, try int) {
 		m.runInstaller(life, r.params)
 	case r.params["root"] == "/dev/ram0" && r.params["ipa-api-url"] == "":
 		m.moves(life, System, "runs from a ramdisk")
+	case m.farm.cfg.Start > 0:
+		m.farm.later(m.farm.cfg.Start, func() { m.run(life, r.params) })
 	default:
 		m.run(life, r.params)
 	}
@@ -225,22 +227,26 @@ func (m *machine) load(device string) (*ramdisk, error) {
 	if r == nil {
 		return nil, nil
 	}
-	files := map[string]string{"kernel": r.kernel, "initrd": r.initrd}
+	type bootFile struct{ name, url string }
+	files := []bootFile{{"kernel", r.kernel}, {"initrd", r.initrd}}
 	for i, file := range r.further {
-		files[fmt.Sprint("initrd number ", i+2)] = file
+		files = append(files, bootFile{fmt.Sprint("initrd number ", i+2), file})
 	}
-	for name, file := range files {
-		if file == "" {
-			return nil, fmt.Errorf("the boot script has no %s", name)
+	for _, file := range files {
+		if file.url == "" {
+			return nil, fmt.Errorf("the boot script has no %s", file.name)
 		}
-		if !local(file) {
+		if !local(file.url) {
 			continue
 		}
-		if status, err = f.askAsFirmware(file); err == nil && status != http.StatusOK {
+		if status, err = f.askAsFirmware(file.url); err == nil && status != http.StatusOK {
 			err = fmt.Errorf("status %d", status)
 		}
+		if err == nil {
+			err = m.loadFile(file.url)
+		}
 		if err != nil {
-			return nil, fmt.Errorf("loading the %s: %w", name, err)
+			return nil, fmt.Errorf("loading the %s: %w", file.name, err)
 		}
 	}
 	if r.params["ipa-api-url"] == "" && r.params["root"] == "" && f.cfg.APIURL != "" {

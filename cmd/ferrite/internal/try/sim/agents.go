@@ -34,6 +34,8 @@ func (a *simAgents) register(c *cobra.Command) {
 	f.StringVar(&a.cfg.APIURL, "api-url", "", "agents' API URL, if no boot script names one")
 	f.StringVar(&a.cfg.Listen, "agents-listen", a.cfg.Listen, "loopback address at which all agents answer")
 	config.DurationFlag(f, &a.cfg.Boot, "agent-boot", "time from power on to the boot script")
+	config.DurationFlag(f, &a.cfg.Start, "agent-start", "time from the loaded ramdisk to its agent")
+	f.Float64Var(&a.cfg.Link, "agent-link", 0, "download boot files and images through one link of so many Mbit/s")
 	config.DurationFlag(f, &a.cfg.Step, "agent-step", "time that each step takes")
 	config.DurationFlag(f, &a.cfg.Erase, "agent-erase", "time that the step erase_devices takes, like 9h")
 	f.Float64Var(&a.cfg.Speed, "agent-speed", a.cfg.Speed, "divide the agents' pauses between heartbeats and retries by this factor")
