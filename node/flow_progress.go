@@ -37,7 +37,7 @@ type DisabledPort struct {
 
 // BootProgress reports what the boot server has seen of a machine. The reply is nil.
 type BootProgress struct {
-	Stage BootStage
+	Stage BootStage // 0, with From = the download of the ramdisk goes on
 	From  string
 	Ago   time.Duration // a duration, because conductors' clocks are not compared
 

@@ -147,6 +147,7 @@ func (s *Server) Open(ctx context.Context, uuid string, part boot.Part, client b
 	}
 	if err == nil && part == boot.Initrd && uuid != unknownMachine { // the agent's time to start does not include the download
 		s.noteProgress(n, node.BootRamdisk, from)
+		s.followDownload(n, f, from)
 	}
 	return f, err
 }

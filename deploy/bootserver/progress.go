@@ -6,8 +6,11 @@ package bootserver
 import (
 	"cmp"
 	"context"
+	"io"
+	"os"
 	"time"
 
+	"ferrite/deploy/boot"
 	"ferrite/node"
 	"ferrite/node/inventory"
 )
@@ -20,6 +23,9 @@ const nextCardTime = 10 * time.Second
 
 // promptReportTime is how long a report may hold up the answer to a machine.
 const promptReportTime = 5 * time.Second
+
+// downloadPause is the time between two reports that a download goes on.
+const downloadPause = time.Minute
 
 type progressKey struct {
 	uuid  string
@@ -46,6 +52,31 @@ func (s *Server) noteScript(ctx context.Context, n *node.Node, from string) {
 func (s *Server) noteProgress(n *node.Node, stage node.BootStage, from string) {
 	isNews := func(n *node.Node) bool { return n.Awaits(stage) }
 	s.reportAfter(progressDelay, n, node.BootProgress{Stage: stage, From: from, Ago: progressDelay}, isNews)
+}
+
+// followDownload reports for as long as a machine takes bytes of its ramdisk, so that it does not time out on a slow link. Only the
+// first download of a boot counts, which keeps a machine in a boot loop from extending its deadline.
+func (s *Server) followDownload(n *node.Node, f boot.File, from string) {
+	file, isServed := f.Content.(*os.File)
+	if s.Do == nil || !isServed || !n.Awaits(node.BootRamdisk) {
+		return
+	}
+	var look func(uuid string, before int64)
+	look = func(uuid string, before int64) {
+		time.AfterFunc(downloadPause, func() {
+			sent, err := file.Seek(0, io.SeekCurrent) // a wrapper that counts would cost the kernel's sendfile
+			if err != nil {                           // the request has ended, and closed the file
+				return
+			}
+			look(uuid, sent)
+			if sent > before {
+				ctx, cancel := context.WithTimeout(context.Background(), 10*time.Second)
+				defer cancel()
+				_, _ = s.Do(ctx, uuid, node.Meta{}, node.BootProgress{From: from})
+			}
+		})
+	}
+	look(n.UUID, 0)
 }
 
 // noteDisabledPort reports a card that was passed over, unless another card of its node is served soon.

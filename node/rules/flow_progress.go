@@ -27,10 +27,20 @@ func (s *step) onBootProgress(m node.BootProgress) (node.Decision, error) {
 		i.Seen.Failure = m.Failure
 	case m.Failure == "" && s.n.Awaits(m.Stage):
 		s.saw(node.Sign{Stage: m.Stage, From: m.From, At: s.env.Now.Add(-m.Ago), Failure: i.Seen.Failure})
+	case m.Stage == 0 && loadsRamdisk(s.n, m.From):
+		s.wait(s.n.Paused)
 	default:
 		return node.Decision{}, nil
 	}
 	return s.commit()
+}
+
+// loadsRamdisk reports whether a node waits for the agent whose ramdisk an address has asked for.
+func loadsRamdisk(n *node.Node, from string) bool {
+	if n.Paused == nil || !n.Awaits(node.BootLookup) {
+		return false
+	}
+	return n.Paused.Seen.Stage == node.BootRamdisk && from != "" && from == n.Paused.Seen.From
 }
 
 func (s *step) saw(sign node.Sign) {
