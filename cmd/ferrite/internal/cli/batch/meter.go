@@ -30,13 +30,35 @@ type counts struct {
 	interval time.Duration
 }
 
-// left estimates the rest of the time, for which a node under way counts as half done. It is 0 before the first result.
-func (c counts) left(elapsed time.Duration) time.Duration {
-	if c.done == 0 {
+// progress counts a node under way as half done.
+func (c counts) progress() float64 { return float64(c.done) + float64(c.underWay)/2 }
+
+// moment is how far a command had come at some time.
+type moment struct {
+	counts
+	elapsed time.Duration
+}
+
+// steady finds the moment since which the pace has been about the present one, because a job's window may grow or shrink.
+type steady struct{ since, changed moment }
+
+func (s *steady) see(now moment) {
+	startsMore := now.waveSize == 0 && now.done+now.underWay < now.total
+	if startsMore && differs(now.underWay, s.changed.underWay) {
+		s.since, s.changed = s.changed, now
+	}
+}
+
+// differs reports whether one number is more than a quarter above the other.
+func differs[T int | time.Duration](a, b T) bool { return 4*max(a, b) > 5*min(a, b) }
+
+// left estimates the rest of the time from the pace since a moment. It is 0 before the first result after that.
+func (c counts) left(elapsed time.Duration, since moment) time.Duration {
+	gained := c.progress() - since.progress()
+	if c.done == since.done || gained <= 0 {
 		return 0
 	}
-	progress := float64(c.done) + float64(c.underWay)/2
-	left := time.Duration(float64(elapsed) * (float64(c.total) - progress) / progress)
+	left := time.Duration(float64(elapsed-since.elapsed) * (float64(c.total) - c.progress()) / gained)
 	if c.waveSize == 0 {
 		return left
 	}
@@ -136,7 +158,9 @@ func (m *Meter) Finish() {
 func (m *Meter) tell(stop <-chan struct{}, everyMinute bool) {
 	ticker := time.NewTicker(time.Second)
 	defer ticker.Stop()
-	announced, lineAt := false, time.Now()
+	var pace steady
+	var announced moment // its elapsed is the whole time that was announced last; 0 = none was
+	lineAt := time.Now()
 	for {
 		select {
 		case <-stop:
@@ -147,11 +171,13 @@ func (m *Meter) tell(stop <-chan struct{}, everyMinute bool) {
 		c, elapsed := m.counts, time.Since(m.began)
 		m.mu.Unlock()
 
-		left := c.left(elapsed)
+		pace.see(moment{c, elapsed})
+		left := c.left(elapsed, pace.since)
+		isOutdated := differs(elapsed+left, announced.elapsed) && pace.changed.done > announced.done
 		hasSample := elapsed >= firstGuess && 2*c.done >= c.underWay // the quickest machines alone would mislead
 		switch {
-		case !announced && hasSample && left >= longWork:
-			announced = true
+		case (announced.elapsed == 0 || isOutdated) && hasSample && left >= longWork:
+			announced = moment{c, elapsed + left}
 			fmt.Fprintf(m.notes, "%s will take %s more%s\n", ui.Plain(m.what), roughly(left), c.advice())
 		case everyMinute && time.Since(lineAt) >= lineInterval:
 			lineAt = lineAt.Add(lineInterval)
