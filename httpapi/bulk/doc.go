@@ -24,4 +24,5 @@
 // # Cost
 //
 // "go test ./cluster/conductor -run '^$' -bench Job -benchtime 1x" measures the cost per node at 5,000 and 50,000 nodes.
+// "go test ./httpapi/bulk -v -run TimesOfAFleet -machines 50000" computes how long fleets take to boot through links of several speeds.
 package bulk

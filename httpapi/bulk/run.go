@@ -38,7 +38,8 @@ type run struct {
 	body     string
 	observer *observer
 	queue    *pace.Queue
-	stopped  atomic.Bool // no more nodes may start, not even those that have a ticket and wait for room
+	window   *pace.Window // nil = the job's is fixed
+	stopped  atomic.Bool  // no more nodes may start, not even those that have a ticket and wait for room
 	results  chan result
 	workers  sync.WaitGroup
 	pool     workers.Pool // a new goroutine would grow its stack several times for each request
@@ -75,6 +76,9 @@ func (r *Runner) resume(ctx context.Context, id string) error {
 	}
 	x := &run{Runner: r, job: j, resumed: j.Clone(), body: body, observer: newObserver(r.Jobs.store, j.Clone()), results: make(chan result, j.Spec.Concurrency)}
 	x.queue = pace.NewQueue(paceOf(j.Spec))
+	if paceOf(j.Spec).Adapts {
+		x.window = pace.NewWindow(j.Spec.Concurrency, func() int { return len(r.Alive()) })
+	}
 	if from := j.Runner; from != r.Jobs.self {
 		x.job.Runner = r.Jobs.self
 		if err := x.save(ctx, persistence.Tx{}); err != nil {
@@ -126,6 +130,9 @@ func (x *run) loop(ctx context.Context) error {
 			nextWave = time.Now().Add(j.Spec.Interval)
 		}
 		tx, first := record(j, batch), j.Started
+		if x.window != nil && j.Started < j.Total { // it is stored with the next results, and so outlives this runner
+			j.Spec.Concurrency = x.window.Places()
+		}
 		x.stopped.Store(j.TooManyFailures() || j.FirstFailed() || j.AtTeardownLimit)
 		if len(batch) > 0 && j.WaitingWave() > 0 {
 			j.WaveEndedAt = time.Now().UTC()
@@ -252,7 +259,7 @@ func (x *run) launch(ctx context.Context, index int, ticket node.Rev) error {
 	if err != nil {
 		return err
 	}
-	w.ticket = ticket
+	w.ticket, w.delivery.Window = ticket, x.window
 	w.turn = x.queue.Turn(w.target.Subnet, func() { x.tell(ctx, result{index: index, goesOn: true}) })
 	x.spawn(ctx, func() { w.work(ctx) })
 	return nil

@@ -30,6 +30,8 @@ type worker struct {
 	target inventory.JobTarget
 	key    persistence.Key // of its item
 	ticket node.Rev        // 0 = the item must be read, because the ticket may have been used
+
+	delivery pace.Delivery
 }
 
 func ended(state inventory.ItemState, status int, text string) result {
@@ -99,12 +101,16 @@ func (w *worker) afterAcceptance(ctx context.Context) result {
 func (w *worker) await(ctx context.Context, waiter *waiter, deadline time.Time) {
 	w.run.observer.await(waiter, awaited{
 		deadline: deadline,
-		saw:      func(n *node.Node) { w.turn.Saw(n.ProvisionState, n.Maintenance, n.CleanStep) },
-		ended:    func(n *node.Node, done bool) { w.report(ctx, judge(w.run.resumed, w.run.body, w.target, n, done)) },
+		saw: func(n *node.Node) {
+			w.delivery.Saw(n)
+			w.turn.Saw(n.ProvisionState, n.Maintenance, n.CleanStep)
+		},
+		ended: func(n *node.Node, done bool) { w.report(ctx, judge(w.run.resumed, w.run.body, w.target, n, done)) },
 	})
 }
 
 func (w *worker) report(ctx context.Context, r result) {
+	w.delivery.End()
 	w.turn.End()
 	r.index, r.FinishedAt = w.index, time.Now().UTC()
 	w.run.tell(ctx, r)

@@ -16,9 +16,11 @@
 //	turn.Accepted()
 //	turn.Saw(state, maintenance, cleanStep) // for each later version of the node
 //
+// The window of a job that boots ramdisks is a [Window], which each node moves through its [Delivery].
+//
 // # Concurrency
 //
-// A Queue may be used by several goroutines, and a Turn by one at a time.
+// A Queue or a Window may be used by several goroutines, and a Turn or a Delivery by one at a time.
 //
 // # Failure
 //

@@ -36,6 +36,9 @@ type Pace struct {
 	Window  int
 	Release Release
 
+	// Adapts says that Window is only the beginning: a job goes on with a [Window].
+	Adapts bool
+
 	// Wide says that more BMCs than usual can be at work at once. A queue then needs to know each node's Machine.
 	Wide bool
 
@@ -76,7 +79,7 @@ func forProvision(verb string) Pace {
 	case "manage":
 		return Pace{Window: Reading, Wide: true}
 	case "provide", "clean", "inspect", "deploy":
-		return Pace{Window: Booting, Release: AtErasure}
+		return Pace{Window: Booting, Release: AtErasure, Adapts: true}
 	default: // it may hit machines in use, so a mistake must have time to show
 		return Pace{Window: Usual, Release: AtErasure}
 	}
