@@ -24,6 +24,7 @@ const (
 	maxBatch      = 256                   // results, and tickets, in one log entry
 	maxBatchText  = 48 << 10              // bytes of error text in one log entry; JSON escapes may multiply them by six
 	batchLinger   = 20 * time.Millisecond // how long a result waits for others to share its commit
+	wideLinger    = time.Second           // the same in a window that has grown: each commit rewrites its list, and its machines take minutes
 	checkInterval = 100 * time.Millisecond
 )
 
@@ -156,7 +157,7 @@ func (x *run) loop(ctx context.Context) error {
 		}
 		var err error
 		expected := cmp.Or(len(j.Running), j.UnderWay(), 1)
-		batch, err = collect(ctx, x.results, expected)
+		batch, err = collect(ctx, x.results, expected, x.linger())
 		if err != nil {
 			return err
 		}
@@ -307,8 +308,15 @@ func (x *run) tell(ctx context.Context, r result) {
 	}
 }
 
+func (x *run) linger() time.Duration {
+	if x.window != nil && len(x.job.Running) > pace.Booting {
+		return wideLinger
+	}
+	return batchLinger
+}
+
 // collect waits briefly for some of the expected results. It may return none.
-func collect(ctx context.Context, results <-chan result, expected int) (batch []result, err error) {
+func collect(ctx context.Context, results <-chan result, expected int, linger time.Duration) (batch []result, err error) {
 	timer := time.NewTimer(checkInterval)
 	defer timer.Stop()
 	for text := 0; len(batch) < min(maxBatch, expected) && text < maxBatchText; {
@@ -318,7 +326,7 @@ func collect(ctx context.Context, results <-chan result, expected int) (batch []
 				return nil, r.err
 			}
 			if batch, text = append(batch, r), text+len(r.Error); len(batch) == 1 {
-				timer.Reset(batchLinger)
+				timer.Reset(linger)
 			}
 		case <-timer.C:
 			return batch, nil

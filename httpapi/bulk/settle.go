@@ -33,7 +33,7 @@ func (x *run) settle(ctx context.Context) error {
 		}})
 	}
 	for left := len(open); left > 0; {
-		batch, err := collect(ctx, ends, left)
+		batch, err := collect(ctx, ends, left, batchLinger)
 		if err != nil {
 			return nil // the conductor stops, or the job expires
 		}

@@ -19,6 +19,7 @@ import (
 	"ferrite/internal/sim"
 	"ferrite/internal/sim/agents"
 	"ferrite/internal/sim/simtest"
+	"ferrite/internal/testkit/slow"
 	"ferrite/node"
 	"ferrite/node/inventory"
 	"ferrite/node/inventory/pace"
@@ -169,6 +170,7 @@ func (m *bootingMachine) count(load time.Duration, writing int) {
 }
 
 func TestTheWindowFollowsTheLink(t *testing.T) { // J9
+	slow.Costly(t)
 	times := realisticTimes(t)
 	quick := site{target: "provide", machines: 2500, conductors: 1, mbit: 40_000}.run(t, times)
 	assert.Equal(t, pace.WidestBooting, quick.widest)
@@ -188,7 +190,7 @@ func TestTheWindowFollowsTheLink(t *testing.T) { // J9
 	assert.Less(t, slowImages.mostWrite, pace.MostWriting*5/4)
 }
 
-// TestTheTimesOfAFleet prints the figures of the manual's page on performance.
+// TestTheTimesOfAFleet prints how long large jobs take.
 func TestTheTimesOfAFleet(t *testing.T) {
 	if *fleetSize == 0 {
 		t.Skip("it needs -machines")
