@@ -2,7 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
 // Package gcburst makes the garbage collector run less often during a burst of work, for a bounded amount of memory (ADR 38), and more
-// often when the host or the cgroup is short of memory, or a large heap is at rest.
+// often when the host or the cgroup is short of memory, or a large heap is at rest. Beside a large heap, any quick allocation counts as a burst.
 // A process that makes little garbage collects it every ten minutes instead of every two (ADR 66).
 //
 // # Usage

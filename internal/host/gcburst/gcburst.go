@@ -14,7 +14,8 @@ import (
 )
 
 const (
-	length          = 2 * time.Second // the heap is measured again after it
+	length          = 2 * time.Second  // the heap is measured again after it
+	linger          = 10 * time.Second // the end of a burst costs a large heap a collection, which the next command would wait for
 	usualPercent    = 100
 	maxExtraPercent = 300
 	maxExtraBytes   = 256 << 20
@@ -22,7 +23,7 @@ const (
 	// Without load, garbage does not take the heap beyond calmHeap, so that 50,000 nodes rest in 1 GB. A heap that does
 	// not fit regains room as it grows.
 	calmHeap     = 750e6
-	burstHeap    = 1200e6 // the same in a burst, so that they can all shut down in 2 GB; half the live heap is room in any case
+	burstHeap    = 1200e6 // the same in a burst, so that they can all shut down in 2 GB; the live heap is room once more in any case
 	leastPercent = 25     // the collector's work rises steeply below that
 	step         = 5      // setting the target stops the world, so it follows the heap in steps of this percentage
 )
@@ -45,18 +46,23 @@ var (
 	applied = usualPercent
 )
 
-// Begin raises the collector's target until two seconds pass without a call.
+// Begin raises the collector's target until two seconds pass without a call, or ten beside a large heap.
 func Begin() {
 	renewed.Store(true)
 	if !active.Load() && os.Getenv("GOGC") == "" && !active.Swap(true) {
-		renew()
+		renew(0)
 	}
 }
 
-// renew continues the burst, or ends it.
-func renew() {
+// renew continues the burst, or ends it. idle is the time since its last renewal.
+func renew(idle time.Duration) {
+	looking.Do(measureBudget)
 	if renewed.Swap(false) {
-		time.AfterFunc(length, renew)
+		idle = 0
+	}
+	if idle == 0 || idle < linger && isLarge() {
+		time.AfterFunc(length, func() { renew(idle + length) })
+		watchPace(length * 3 / 4)
 	} else {
 		active.Store(false)
 	}
@@ -91,9 +97,7 @@ func afterEachCollection(fn func()) {
 func adjust() {
 	mu.Lock()
 	defer mu.Unlock()
-	heap := []metrics.Sample{{Name: "/gc/heap/live:bytes"}, {Name: "/gc/scan/stack:bytes"}}
-	metrics.Read(heap)
-	percent := percentFor(heap[0].Value.Uint64()+heap[1].Value.Uint64(), budget, presentLoad())
+	percent := percentFor(liveHeap(), budget, presentLoad())
 	if percent != applied {
 		debug.SetGCPercent(percent)
 		if applied == off {
@@ -101,6 +105,13 @@ func adjust() {
 		}
 		applied = percent
 	}
+}
+
+// liveHeap returns the bytes that the last collection has kept.
+func liveHeap() uint64 {
+	heap := []metrics.Sample{{Name: "/gc/heap/live:bytes"}, {Name: "/gc/scan/stack:bytes"}}
+	metrics.Read(heap)
+	return heap[0].Value.Uint64() + heap[1].Value.Uint64()
 }
 
 func presentLoad() load {
@@ -123,7 +134,7 @@ func percentFor(live, most uint64, l load) int {
 		room = min(room, distance(live, calmHeap))
 	case burst:
 		room += min(live*maxExtraPercent/100, maxExtraBytes)
-		room = min(room, max(distance(live, burstHeap), live/2))
+		room = min(room, max(distance(live, burstHeap), live))
 	case backlog:
 	}
 

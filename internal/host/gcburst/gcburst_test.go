@@ -79,7 +79,7 @@ func TestALargeHeapUsesSpareMemoryOnlyUnderLoad(t *testing.T) {
 	require.Equal(t, 75, percentFor(4*calmHeap, unlimited, calm))
 	require.Equal(t, usualPercent, percentFor(600e6, unlimited, backlog))
 	require.Equal(t, 155, percentFor(450e6, unlimited, burst))
-	require.Equal(t, 50, percentFor(800e6, unlimited, burst), "a fleet that shuts down")
+	require.Equal(t, usualPercent, percentFor(800e6, unlimited, burst), "a fleet that shuts down")
 }
 
 func TestTheSmallestKnownLimitSetsTheTarget(t *testing.T) {
@@ -116,6 +116,22 @@ func TestTheTargetFollowsTheHeapAndABacklog(t *testing.T) {
 	becomes(leastPercent)
 	runtime.KeepAlive(heap)
 	becomes(usualPercent)
+}
+
+func TestQuickAllocationBesideALargeHeapIsABurst(t *testing.T) {
+	t.Setenv("GOGC", "")
+	Watch()
+	heap := make([]byte, 650e6)
+	testwait.Until(t, "a calm target", func() bool {
+		runtime.GC()
+		return target() == leastPercent && !active.Load()
+	})
+	testwait.Until(t, "a burst", func() bool {
+		garbage = make([]byte, 32<<20)
+		return target() >= usualPercent
+	})
+	testwait.Until(t, "its end", func() bool { return target() == leastPercent })
+	runtime.KeepAlive(heap)
 }
 
 func TestARestEndsWhenTheHeapReachesItsTarget(t *testing.T) {

@@ -30,6 +30,7 @@ var (
 func collected() {
 	looking.Do(measureBudget)
 	adjust()
+	watchPace(glance)
 	mu.Lock()
 	defer mu.Unlock()
 	setTimer(restAfter, rest)
