@@ -26,8 +26,9 @@ func FoldEnds(names []string) string { return fold(names, cutEnd) }
 func fold(names []string, cut func(name string) block) string {
 	blocks := map[string][]block{} // by texts
 	var order []string
-	for _, name := range unique(names) {
-		b := cut(name)
+	for left := unique(names); len(left) > 0; {
+		b := cut(left[0])
+		left = b.takeNeighbors(left)
 		key := strings.Join(b.texts, "[") // in no name
 		if blocks[key] == nil {
 			order = append(order, key)
@@ -44,6 +45,28 @@ func fold(names []string, cut func(name string) block) string {
 		out = append(out, b.String())
 	}
 	return strings.Join(out, ",")
+}
+
+// takeNeighbors adds to the block of the first name the following ones that differ only in their last number, and returns the others.
+// Most names of a fleet do, and are never cut.
+func (b block) takeNeighbors(names []string) []string {
+	first, last := names[0], len(b.places)-1
+	if names = names[1:]; last < 0 {
+		return names
+	}
+
+	after := b.texts[last+1]
+	before := first[:len(first)-len(after)-len(b.places[last][0])]
+	for ; len(names) > 0; names = names[1:] {
+		rest, isAlike := strings.CutPrefix(names[0], before)
+		digits := run(rest)
+		isNumber := digits > 0 && digits <= maxDigits
+		if !isAlike || !isNumber || rest[digits:] != after {
+			break
+		}
+		b.places[last] = append(b.places[last], rest[:digits])
+	}
+	return names
 }
 
 func unique(names []string) []string {
@@ -140,31 +163,28 @@ func (b block) String() string {
 
 // ranges writes numbers as 01-40,42. A range continues as long as the next number, written as wide as the first, is there.
 func ranges(numbers []string) string {
-	left := map[string]bool{}
-	for _, s := range numbers {
-		left[s] = true
-	}
 	slices.SortFunc(numbers, Compare)
+	values, taken := make([]int64, len(numbers)), make([]bool, len(numbers))
+	for i, s := range numbers {
+		values[i], _ = strconv.ParseInt(s, 10, 64) // up to maxDigits digits
+	}
+
 	var out []string
-	for _, lo := range numbers {
-		if !left[lo] {
+	for lo, text := range numbers {
+		if taken[lo] {
 			continue
 		}
-		delete(left, lo)
 		hi := lo
-		for {
-			n, _ := strconv.ParseInt(hi, 10, 64) // up to maxDigits digits
-			next := padded(n+1, len(lo))
-			if !left[next] {
-				break
+		for i := lo + 1; i < len(numbers) && values[i] <= values[hi]+1; i++ {
+			isAsWide := len(numbers[i]) == len(text) || len(numbers[i]) > len(text) && numbers[i][0] != '0'
+			if values[i] > values[hi] && isAsWide && !taken[i] {
+				hi, taken[i] = i, true
 			}
-			delete(left, next)
-			hi = next
 		}
 		if hi != lo {
-			lo += "-" + hi
+			text += "-" + numbers[hi]
 		}
-		out = append(out, lo)
+		out = append(out, text)
 	}
 	return strings.Join(out, ",")
 }
@@ -191,6 +211,9 @@ func Compare(a, b string) int {
 }
 
 // run is how many digits s begins with.
-func run(s string) int {
-	return len(s) - len(strings.TrimLeft(s, "0123456789"))
+func run(s string) (n int) {
+	for n < len(s) && digit(s[n]) {
+		n++
+	}
+	return n
 }
