@@ -139,6 +139,16 @@ func (c *Client) AllFleetFirmware(ctx context.Context, selector string) (r Firmw
 	return r, err
 }
 
+// BriefFleetFirmware is AllFleetFirmware for an overview, and is much quicker in a large fleet. A host range of more than 120 characters
+// may lack the later nodes, and the fields about updates may be zero.
+func (c *Client) BriefFleetFirmware(ctx context.Context, selector string) (r FirmwareReport, err error) {
+	err = c.call(ctx, http.MethodGet, "/v1/x/firmware?all=true&brief=true&selector="+url.QueryEscape(selector), nil, &r)
+	if Status(err) == http.StatusBadRequest { // release 0.9.0 does not know the parameter
+		return c.AllFleetFirmware(ctx, selector)
+	}
+	return r, err
+}
+
 // IncomparableFirmware returns sentences that name the nodes which a selector leaves out because their versions cannot be compared with
 // its own.
 func (c *Client) IncomparableFirmware(ctx context.Context, selector string) (warnings []string, err error) {

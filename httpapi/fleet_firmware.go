@@ -10,6 +10,7 @@ import (
 	"ferrite/httpapi/internal/openapi"
 	"ferrite/httpapi/internal/ops"
 	"ferrite/httpapi/policy"
+	"ferrite/internal/host/gcburst"
 	"ferrite/node"
 	"ferrite/node/inventory"
 	"ferrite/node/inventory/hardware"
@@ -23,7 +24,7 @@ func firmwareRoutes() []route {
 		doc: openapi.OK("List firmware versions", openapi.Object("firmware!", openapi.Array(openapi.Lazy(wire.FirmwareComponents.Schema))), "detail", "fields"),
 	}, {
 		method: get, path: "/x/firmware", rule: policy.Must("node:list"), handle: strict(showFleetFirmware), rank: node.RankBulk,
-		doc: openapi.OK("List firmware versions by model", openapi.For[hardware.Report]("FirmwareReport"), "selector", "all"),
+		doc: openapi.OK("List firmware versions by model", openapi.For[hardware.Report]("FirmwareReport"), "selector", "all", "brief"),
 	}, {
 		method: get, path: "/x/firmware/incomparable", rule: policy.Must("node:list"), handle: strict(showIncomparable), rank: node.RankBulk,
 		doc: openapi.OK("Name the nodes whose versions a selector cannot compare", openapi.Object("warnings!", "array of string"), "selector"),
@@ -51,12 +52,20 @@ func showFleetFirmware(r *request) error {
 	if err != nil {
 		return err
 	}
+	wanted, _ = r.arg("brief")
+	brief, err := wire.ParseBool("brief", cmp.Or(wanted, "false"))
+	if err != nil {
+		return err
+	}
 	_, matches, err := r.parseSelector(text)
 	if err != nil {
 		return err
 	}
 	census, getFirmware := hardware.NewCensus(r.s.cfg.Hardware.Drivers()), policy.Must("node:firmware:get")
-	census.All = all
+	census.All, census.Brief = all, brief
+	if all {
+		gcburst.Begin()
+	}
 	census.Planned, err = r.s.jobs.UpdateRefusals(r.caller())
 	if err != nil {
 		return err

@@ -32,5 +32,7 @@ func TestTheFleetsFirmwareHasAllComponentsOnRequest(t *testing.T) {
 	assert.Contains(t, short, "b1")
 	assert.NotContains(t, short, "g1")
 	assert.Contains(t, w.want(200, "GET", "/v1/x/firmware?all=true", "").text, "g1")
+	assert.Contains(t, short, "refusals")
+	assert.NotContains(t, w.want(200, "GET", "/v1/x/firmware?brief=true", "").text, "refusals")
 	w.want(400, "GET", "/v1/x/firmware?all=perhaps", "")
 }

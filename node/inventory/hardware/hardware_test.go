@@ -86,6 +86,28 @@ func TestOddVersionsComeFirst(t *testing.T) {
 		"{ M bios  5 [{1 5 n[0-4] false 3 n[0,2,4] 3}] false} { M nic  5 [{5 5 n[0-4] false 3 n[0,2,4] 3}] false}] {1 u} {0 }}", refusals.ReplaceAllString(fmt.Sprint(c.Report()), "}"))
 }
 
+func TestABriefReportHasAllCountsAndTheFirstNodes(t *testing.T) {
+	versions := func(brief bool) (bmc []Version, bios Version, plans int) {
+		c := NewCensus(drivers)
+		c.Brief, c.Planned = brief, func(*node.Node) string { plans++; return "" }
+		for i := 999; i >= 0; i-- {
+			c.Add(server(fmt.Sprint("n", i), node.Active, fmt.Sprint(i%2)), true)
+		}
+		groups := c.Report().Groups
+		return groups[0].Versions, groups[1].Versions[0], plans
+	}
+	full, _, _ := versions(false)
+	bmc, bios, plans := versions(true)
+
+	assert.Zero(t, plans)
+	assert.Equal(t, Version{Version: "1", Count: 1000, Nodes: "n[0-999]"}, bios)
+	for i, v := range bmc {
+		assert.Equal(t, 500, v.Count)
+		assert.Equal(t, full[i].Nodes[:briefRanges], v.Nodes[:briefRanges])
+		assert.Less(t, len(v.Nodes), len(full[i].Nodes)/4)
+	}
+}
+
 func TestAConfirmationCoversOneInstanceAndOneJob(t *testing.T) { // J6
 	n, targets := server("n", node.Active, "1"), []inventory.JobTarget{{UUID: "n"}}
 	find := func(string) *node.Node { return n }

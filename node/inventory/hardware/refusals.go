@@ -29,23 +29,20 @@ func notUpdated(why string) string { return "Not updated: " + why + "." }
 
 // reason says why a job would refuse a node now; "" = it would not.
 func (c *Census) reason(n *node.Node) string {
-	reason, known := c.reasons[n]
-	if known {
-		return reason
-	}
 	if why := Obstacle(c.drivers, n); why != "" { // a plan begins with the same rule
-		reason = notUpdated(why)
-	} else if c.Planned != nil {
-		reason = c.Planned(n)
+		return notUpdated(why)
 	}
-	c.reasons[n] = reason
-	return reason
+	if c.Planned == nil {
+		return ""
+	}
+	return c.Planned(n)
 }
 
-func (c *Census) refusals(nodes []*node.Node) (all []Refusal) {
-	byReason := map[string][]*node.Node{}
+// refusals divides nodes by their reasons. ranges are those of all the nodes.
+func (c *Census) refusals(nodes nodeSet, ranges string) (all []Refusal) {
+	byReason := map[string]nodeSet{}
 	for _, n := range nodes {
-		reason := c.reason(n)
+		reason := c.members[n].reason
 		if reason == "" {
 			continue
 		}
@@ -55,7 +52,10 @@ func (c *Census) refusals(nodes []*node.Node) (all []Refusal) {
 		byReason[reason] = append(byReason[reason], n)
 	}
 	for reason, refused := range byReason {
-		all = append(all, Refusal{reason, len(refused), fold(refused)})
+		if len(refused) == len(nodes) {
+			return []Refusal{{reason, len(nodes), ranges}}
+		}
+		all = append(all, Refusal{reason, len(refused), c.fold(refused)})
 	}
 	slices.SortFunc(all, func(a, b Refusal) int { return cmp.Or(b.Count-a.Count, strings.Compare(a.Reason, b.Reason)) })
 	return all

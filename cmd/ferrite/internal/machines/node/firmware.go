@@ -41,7 +41,11 @@ json and yaml have all components, and the host ranges in full.`,
 			if refresh {
 				unread = refreshHardware(c, m, api, selector)
 			}
-			report, err := api.AllFleetFirmware(c.Context(), selector)
+			read := api.AllFleetFirmware
+			if m.Output == "table" {
+				read = api.BriefFleetFirmware
+			}
+			report, err := read(c.Context(), selector)
 			if err != nil {
 				return cmdutil.Explain(err, a)
 			}
