@@ -11,8 +11,6 @@ import (
 	"ferrite/node"
 	"ferrite/node/inventory"
 	"ferrite/node/rules"
-	"ferrite/persistence"
-	"ferrite/persistence/state"
 )
 
 // ProtectedNode is a node that a restore has put into maintenance, because a job may have deployed its machine (L6).
@@ -33,22 +31,17 @@ func newOpenJobs() *openJobs {
 }
 
 // pair takes one pair of the first pass. That pass reports a record that cannot be read.
-func (o *openJobs) pair(codec *state.Codec, key, value []byte) {
-	k, err := state.ParseRecordKey(key)
-	if err != nil || k.Kind != persistence.KindJob && k.Kind != persistence.KindJobTargets {
+func (o *openJobs) pair(p pair) {
+	if p.record == nil || p.err != nil {
 		return
 	}
-	_, body, err := state.DecodeRecord(k, value)
-	if err != nil {
-		return
-	}
-	switch v, _ := codec.Decode(k, body); x := v.(type) {
+	switch x := p.record.Value.(type) {
 	case *inventory.Job:
 		if x.State.Active() || x.State == inventory.JobCreating {
 			o.jobs[x.UUID] = x
 		}
 	case *inventory.JobTargets:
-		id, number, _ := strings.Cut(k.ID, "/")
+		id, number, _ := strings.Cut(p.record.Key.ID, "/")
 		page, _ := strconv.Atoi(number)
 		for i, target := range x.Nodes {
 			if j := o.jobs[id]; j != nil && j.Pending(page*inventory.JobPageSize+i) {

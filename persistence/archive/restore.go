@@ -112,9 +112,9 @@ func (cfg RestoreConfig) check(from io.Reader, jobs *openJobs) (*inspection, err
 	if len(b.Info.Keys) > 0 && !overlap(b.Info.Keys, wrong.Have) {
 		return nil, wrong
 	}
-	err = b.Each(func(key, value []byte) error {
-		i.pair(key, value)
-		jobs.pair(codec, key, value)
+	err = eachDecoded(b, codec, func(p pair) error {
+		i.take(p)
+		jobs.pair(p)
 		cfg.Progress(1, i.pairs, b.Info.Pairs)
 		return nil
 	})
@@ -167,12 +167,17 @@ func (cfg RestoreConfig) fill(d datadir.Folder, from io.Reader, large *largeChec
 	t := &transplant{cfg: cfg, codec: state.NewCodec(ring), rev: out.Rev, now: time.Now().UTC(), jobs: jobs, checked: large, users: map[string]int{}}
 	batch := store.Batch()
 	defer batch.Cancel()
-	done := 0
-	_, err = state.ReadBackup(from, func(key, value []byte) error {
-		done++
-		cfg.Progress(2, done, out.Info.Pairs)
-		return t.pair(key, value, batch.Set)
-	})
+	b, err := state.OpenBackup(from)
+	if err == nil {
+		done := 0
+		err = eachDecoded(b, t.codec, func(p pair) error {
+			done++
+			cfg.Progress(2, done, out.Info.Pairs)
+			return t.pair(p, batch.Set)
+		})
+	}
+	large.awaitOpened()
+	err = cmp.Or(err, large.report.Err())
 	out.Open, out.Protected, out.Held = t.open, t.protected, t.held
 	out.Unknown = t.unknown
 	if err == nil {

@@ -48,27 +48,20 @@ type transplant struct {
 	users   map[string]int // references to each of them in the records written
 }
 
-func (t *transplant) pair(key, value []byte, set func(key, value []byte) error) error {
+func (t *transplant) pair(p pair, set func(key, value []byte) error) (err error) {
+	key := p.key
 	switch key[0] {
 	case state.KeyApplied:
 		return t.put(set, key, binary.BigEndian.AppendUint64(nil, uint64(t.rev)))
 	case state.KeyEvent:
 		return nil // an old notification: it would get a different id now
 	case state.KeyLarge, state.KeyPiece, state.KeyHeld:
-		return t.large(key, value, set)
+		return t.large(key, p.value, set)
 	}
-	k, err := state.ParseRecordKey(key)
-	if err != nil {
-		return err
+	if p.record == nil || p.err != nil { // the file has changed since the first pass
+		return cmp.Or(p.err, fmt.Errorf("nothing has a key like %q", key))
 	}
-	c, body, err := state.DecodeRecord(k, value)
-	if err != nil {
-		return err
-	}
-	v, err := t.codec.Decode(k, body)
-	if err != nil {
-		return err
-	}
+	k, v := p.record.Key, p.record.Value
 	switch x := v.(type) {
 	case *node.Node:
 		if v, err = t.node(x, set); err != nil {
@@ -102,13 +95,14 @@ func (t *transplant) pair(key, value []byte, set func(key, value []byte) error) 
 		}
 	default:
 	}
-	if body, err = t.codec.Encode(k, v); err != nil { // under the new key
+	body, err := t.codec.Encode(k, v) // under the new key
+	if err != nil {
 		return err
 	}
 	for _, ref := range state.LargeRefs(k.Kind, v) {
 		t.users[ref.ID]++
 	}
-	return t.put(set, key, c.Encode(body))
+	return t.put(set, key, p.record.Encode(body))
 }
 
 // keeps reports whether a setting of the backup goes into the new folder. An unknown one does, because another release may need it.

@@ -19,9 +19,7 @@ func (t *transplant) large(key, value []byte, set func(key, value []byte) error)
 	if v := t.checked.values[id]; err != nil || key[0] != state.KeyPiece || v == nil || v.users == 0 {
 		return err
 	}
-	if t.checked.open(key, value); t.checked.report.Err() != nil {
-		return t.checked.report.Err()
-	}
+	t.checked.open(key, value)
 	return set(key, value)
 }
 

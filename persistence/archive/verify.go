@@ -68,8 +68,8 @@ func CheckBackup(r io.Reader, keys [][]byte, progress func(done, about int)) (*R
 	if progress == nil {
 		progress = func(int, int) {}
 	}
-	err = b.Each(func(key, value []byte) error {
-		i.pair(key, value)
+	err = eachDecoded(b, i.codec, func(p pair) error {
+		i.take(p)
 		progress(i.pairs, b.Info.Pairs+i.toOpen())
 		return nil
 	})
@@ -105,6 +105,7 @@ func (i *inspection) openBackup(r io.Reader, progress func(done, about int)) err
 	if _, err := file.Seek(0, io.SeekStart); err != nil {
 		return fmt.Errorf("large values cannot be opened in a stream, wanted a file: %w", err)
 	}
+	defer i.large.awaitOpened()
 	done := i.pairs
 	_, err := state.ReadBackup(r, func(key, value []byte) error {
 		if len(key) > 0 && key[0] == state.KeyPiece {
@@ -143,7 +144,10 @@ func newInspection(c *state.Codec) *inspection {
 	return i
 }
 
-func (i *inspection) pair(key, value []byte) {
+func (i *inspection) pair(key, value []byte) { i.take(decodePair(i.codec, key, value)) }
+
+func (i *inspection) take(p pair) {
+	key, value := p.key, p.value
 	i.measured.Add(key, value)
 	if state.IsMark(key) && key[0] == state.KeyRecord { // the digest
 		return
@@ -153,7 +157,7 @@ func (i *inspection) pair(key, value []byte) {
 	case len(key) == 0:
 		i.problem("pair %d has no key", i.pairs)
 	case key[0] == state.KeyRecord:
-		i.record(key, value)
+		i.record(p)
 	case key[0] == state.KeyEvent:
 		i.event(key, value)
 	case state.IsLargeKey(key):
@@ -170,21 +174,18 @@ func (i *inspection) pair(key, value []byte) {
 	}
 }
 
-func (i *inspection) record(key, value []byte) {
-	k, err := state.ParseRecordKey(key)
+func (i *inspection) record(p pair) {
+	k, err := state.ParseRecordKey(p.key)
 	if err != nil {
 		i.problem("pair %d: %v", i.pairs, err)
 		return
 	}
-	i.Secrets += seal.Count(value)
-	c, body, err := state.DecodeRecord(k, value)
-	if err == nil {
-		c.Value, err = i.codec.Decode(k, body)
-	}
-	if err != nil {
-		i.problem("%v", err)
+	i.Secrets += seal.Count(p.value)
+	if p.err != nil {
+		i.problem("%v", p.err)
 		return
 	}
+	c := p.record
 	name := k.Kind.Info().Name
 	i.Records[name]++
 	i.formats = i.formats || k == state.VersionKey

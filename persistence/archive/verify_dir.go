@@ -99,6 +99,7 @@ func (i *inspection) state(dir, tmp string, progress func(done, about int)) erro
 	i.finish()
 	if err == nil && i.toOpen() > 0 {
 		err = scan([]byte{state.KeyPiece}, i.large.open)
+		i.large.awaitOpened()
 	}
 	v.Close()
 	if err = errors.Join(err, store.Close()); err != nil {

@@ -5,12 +5,14 @@ package archive
 
 import (
 	"crypto/sha256"
-	"encoding/json"
 	"errors"
 	"fmt"
 	"hash"
 	"maps"
 	"slices"
+
+	jsonv1 "github.com/go-json-experiment/json/v1"
+	"golang.org/x/sync/errgroup"
 
 	"ferrite/node"
 	"ferrite/persistence/seal"
@@ -27,20 +29,25 @@ type largeValue struct {
 	users   int             // references found
 	ref     node.Large      // the first of these
 	user    string          // the record that holds ref
+	failure error           // why it cannot be opened; awaitOpened reads it
 }
 
 // largeCheck verifies large values (L7). A storage has its pieces before the records that hold their keys, so the first pass hashes the
-// pieces, and a second one opens them. No more than one value is in memory.
+// pieces, and a second one opens them. Only a few values are in memory at once.
 type largeCheck struct {
 	report *Report
 	values map[string]*largeValue
 	pieces int
 	sum    hash.Hash // of the pieces of the present value
 	packed []byte    // likewise, in the second pass
+
+	opening errgroup.Group
 }
 
 func newLargeCheck(r *Report) *largeCheck {
-	return &largeCheck{report: r, values: map[string]*largeValue{}, sum: sha256.New()}
+	l := &largeCheck{report: r, values: map[string]*largeValue{}, sum: sha256.New()}
+	l.opening.SetLimit(workers())
+	return l
 }
 
 func (l *largeCheck) value(id string) *largeValue {
@@ -140,7 +147,7 @@ func (v *largeValue) fault() string {
 	return ""
 }
 
-// open takes the pairs of the second pass, and decrypts each value that is in use once it has its last piece.
+// open takes the pairs of the second pass, and decrypts each value that is in use once it has its last piece. awaitOpened must follow.
 func (l *largeCheck) open(key, data []byte) {
 	id, index, err := state.ParseLargeKey(key)
 	v := l.values[id]
@@ -148,16 +155,31 @@ func (l *largeCheck) open(key, data []byte) {
 		return
 	}
 	if index == 0 {
-		l.packed = slices.Grow(l.packed[:0], v.bytes)
+		l.packed = make([]byte, 0, v.bytes)
 	}
 	if l.packed = append(l.packed, data...); index < v.pieces-1 {
 		return
 	}
-	plain, err := seal.Unpack(v.ref, l.packed)
-	if err == nil && (len(plain) != v.ref.Size || !json.Valid(plain)) {
-		err = errors.New("it is not the JSON that its reference describes")
+	packed := l.packed
+	l.packed = nil
+	l.opening.Go(func() error {
+		plain, err := seal.Unpack(v.ref, packed)
+		if err == nil && (len(plain) != v.ref.Size || !jsonv1.Valid(plain)) {
+			err = errors.New("it is not the JSON that its reference describes")
+		}
+		v.failure = err
+		return err
+	})
+}
+
+// awaitOpened ends the second pass, and reports the values that cannot be opened.
+func (l *largeCheck) awaitOpened() {
+	if l.opening.Wait() == nil {
+		return
 	}
-	if err != nil {
-		l.report.problem("%s cannot be opened: %v", v.name(id), err)
+	for _, id := range slices.Sorted(maps.Keys(l.values)) {
+		if v := l.values[id]; v.failure != nil {
+			l.report.problem("%s cannot be opened: %v", v.name(id), v.failure)
+		}
 	}
 }
