@@ -11,6 +11,7 @@ import (
 	"ferrite/httpapi/internal/openapi"
 	"ferrite/httpapi/internal/ops"
 	"ferrite/httpapi/policy"
+	"ferrite/internal/host/gcburst"
 	"ferrite/internal/text/hostrange"
 	"ferrite/node"
 	"ferrite/persistence/erasures"
@@ -59,6 +60,9 @@ func listErasures(r *request) (err error) {
 		q.Node = strings.ToLower(uuid) + "/"
 	}
 	q.Marker, _ = r.arg("marker")
+	if q.Node == "" {
+		gcburst.Begin()
+	}
 
 	records, next := erasures.Page(r.s.cfg.Store, q)
 	page := erasurePage{Erasures: []shownErasure{}, NextMarker: next}

@@ -206,11 +206,20 @@ func record(j *inventory.Job, batch []result) (tx persistence.Tx) {
 
 // issueTickets starts as many nodes as the job's pace allows.
 func issueTickets(j *inventory.Job, tx *persistence.Tx) {
-	for range min(j.Startable(), maxBatch) {
+	for range min(startable(*j), maxBatch) {
 		tx.Put = append(tx.Put, persistence.Put{Key: itemKey(j.UUID, j.Started), Value: &inventory.JobItem{State: inventory.ItemRunning}})
 		j.Running = append(j.Running, j.Started)
 		j.Started++
 	}
+}
+
+// startable is Job.Startable, but a dry run with the usual window checks one batch while another is committed. The job does not store
+// that window, because a retry for real would inherit it. The checks of a provision request may ask other servers, and keep their pace.
+func startable(j inventory.Job) int {
+	if j.Spec.DryRun && j.Spec.Concurrency == pace.Usual && j.Spec.Verb != inventory.JobProvision {
+		j.Spec.Concurrency = 2 * maxBatch
+	}
+	return j.Startable()
 }
 
 func (x *run) finish(ctx context.Context, tx persistence.Tx) error {

@@ -93,8 +93,8 @@ func (w *work) selectTargets(args map[string]any) ([]inventory.JobTarget, error)
 			return nil, invalid("The selector excludes %q, but there is no such node: correct the name or remove it.", name)
 		}
 	}
-	var targets []inventory.JobTarget
-	seen := map[string]bool{}
+	names, complete := s.Names()
+	targets, seen := make([]inventory.JobTarget, 0, len(names)), make(map[string]bool, len(names))
 	add := func(n *node.Node) bool {
 		if !seen[n.UUID] && matches(n) {
 			seen[n.UUID] = true
@@ -102,7 +102,6 @@ func (w *work) selectTargets(args map[string]any) ([]inventory.JobTarget, error)
 		}
 		return len(targets) <= maxNodes
 	}
-	names, complete := s.Names()
 	reportMissing := len(s.Fields()) == 0
 	for _, name := range names {
 		if n := w.c.Lookup(w.c.Who, name); n != nil {

@@ -13,12 +13,16 @@ import (
 	"ferrite/httpapi/internal/obstacle"
 	"ferrite/httpapi/internal/ops"
 	"ferrite/httpapi/internal/ops/baselinejob"
+	"ferrite/internal/host/gcburst"
 	"ferrite/internal/text/prose"
 	"ferrite/node"
 	"ferrite/node/gate"
 	"ferrite/node/inventory"
 	"ferrite/node/protection"
 )
+
+// burstTargets is the size from which a plan and its job are a burst of work.
+const burstTargets = 5000
 
 // Plan returns what a new job would destroy. args is the request that would create it.
 func (s *Service) Plan(c ops.Caller, args map[string]any) (*loss.Plan, error) {
@@ -98,6 +102,9 @@ func (s *Service) PlanOf(c ops.Caller, job *inventory.Job, states []inventory.It
 func (w work) plan(targets []inventory.JobTarget) (*loss.Plan, error) {
 	if err := cmp.Or(w.checkCalls(targets), w.read()); err != nil {
 		return nil, err
+	}
+	if len(targets) >= burstTargets {
+		gcburst.Begin()
 	}
 	w.maintenance = w.maintenanceOf(targets)
 	w.imageURLs = imageURLs(w.c.Images)

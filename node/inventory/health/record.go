@@ -9,6 +9,7 @@ import (
 	"slices"
 	"time"
 
+	"ferrite/internal/text/jsonvalue"
 	"ferrite/node"
 )
 
@@ -167,7 +168,7 @@ func Decode(data []byte) (r Record, ok bool) {
 	if len(data) == 0 {
 		return r, true
 	}
-	if len(data) < headerSize || data[0] != format || json.Unmarshal(data[headerSize:], &r) != nil {
+	if len(data) < headerSize || data[0] != format || jsonvalue.Decode(data[headerSize:], &r) != nil {
 		return Record{}, false
 	}
 	return r, true

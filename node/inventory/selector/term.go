@@ -51,7 +51,7 @@ func parseTerm(word string) (term, error) {
 		if value == "" {
 			return t, errors.New(`a value is missing: write "" for a field that is not set`)
 		}
-		if redact.HasURLSecret(strings.NewReplacer(`"`, "", "*", redact.Mask).Replace(value)) {
+		if redact.HasURLSecret(strings.ReplaceAll(strings.ReplaceAll(value, `"`, ""), "*", redact.Mask)) {
 			return t, errors.New("the login and the signature of a URL cannot be compared: write * in their place")
 		}
 		if !strings.Contains(value, `"`) && strings.ContainsAny(value, "=<>'[") {
