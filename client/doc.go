@@ -28,4 +28,8 @@
 //
 // If the whole cluster honors idempotency keys, power and provision requests, deployments, jobs and allocations carry
 // one, and are repeated for 20 seconds after a lost answer. A read whose answer is lost is sent up to six times.
+//
+// With several URLs, a request goes to the next conductor if one takes no connection within 3 seconds, or has no quorum.
+// The client also leaves a conductor that answers nothing, not even /readyz, for about 6 seconds. A change that was already
+// sent is then repeated only with its idempotency key, and otherwise fails with outcome_unknown.
 package client

@@ -87,7 +87,7 @@ func isJoin(segs []string) bool {
 // withJoins runs one call of Joins, whose answer no cache may keep.
 func (r *request) withJoins(call func(context.Context, Joins) error) error {
 	if r.s.cfg.Joins == nil {
-		return refuse(node.Conflict, "This conductor does not accept join tokens: start it with allow_join, which \"ferrite cluster init\" sets (docs/guides/FORMING.md).")
+		return refuse(node.Conflict, "This conductor does not accept join tokens: start it with allow_join, which \"ferrite cluster init\" sets (docs/guides/CLUSTER.md).")
 	}
 	r.header("Cache-Control", "no-store")
 	ctx, cancel := r.waitContext()

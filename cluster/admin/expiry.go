@@ -18,7 +18,7 @@ import (
 const RenewSoon = raftstore.RenewSoon
 
 // RenewPage is the page of the manual that explains how to renew.
-const RenewPage = "docs/guides/FORMING.md, \"Certificates\""
+const RenewPage = "docs/guides/CLUSTER.md, \"Certificates\""
 
 // TimeLeft formats a remaining time for display: in days, or in smaller units when it is short.
 func TimeLeft(d time.Duration) string {

@@ -29,7 +29,7 @@ func (a *Authority) Renewing(request Request) (*Renewing, error) {
 		return nil, err
 	}
 	if _, err := r.config.Certificates[0].Leaf.Verify(x509.VerifyOptions{Roots: a.roots}); err != nil {
-		return nil, fmt.Errorf("the authority in tls_ca cannot issue a valid certificate: %w; check the clock, or replace the authority (docs/guides/FORMING.md)", err)
+		return nil, fmt.Errorf("the authority in tls_ca cannot issue a valid certificate: %w; check the clock, or replace the authority (docs/guides/CLUSTER.md)", err)
 	}
 	return r, nil
 }

@@ -9,6 +9,9 @@
 //	httpapi.Config{Joins: &join.Sponsor{...}}                             // a member
 //	omitted, err := join.Newcomer{URL: url, Token: token, ...}.Join(ctx)  // a new host
 //
+// A token identifies the API's certificate, and works only while its creator may create one (A4). The newcomer keeps its copies
+// in joined/ in its data folder, and its own settings override them. inherit.go lists the settings that are not copied.
+//
 // # Concurrency
 //
 // A Sponsor is safe for concurrent use. The log decides which of two requests gets a token (A4).

@@ -358,11 +358,11 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: '{{ $labels.setting }} of {{ $labels.instance }} {{ if lt $value 0.0 }}has expired{{ else }}expires in {{ $value | printf "%.0f" }} days{{ end }}'
-          description: 'Renew it; the conductor reloads it automatically (docs/guides/FORMING.md, "Certificates"). Those of a cluster were mostly made on one day, and end on one.'
+          description: 'Renew it; the conductor reloads it automatically (docs/guides/CLUSTER.md, "Certificates"). Those of a cluster were mostly made on one day, and end on one.'
       - alert: FerriteCertificateEndsAtOnce
         expr: 'conductor_certificate_days_left < 3'
         for: 0m
         labels: {severity: critical}
         annotations:
           summary: '{{ $labels.setting }} of {{ $labels.instance }} {{ if lt $value 0.0 }}has expired{{ else }}expires in {{ $value | printf "%.1f" }} days{{ end }}'
-          description: 'From then on other conductors, or clients, refuse this one. Renew it now: docs/guides/FORMING.md, "Certificates".'
+          description: 'From then on other conductors, or clients, refuse this one. Renew it now: docs/guides/CLUSTER.md, "Certificates".'

@@ -335,7 +335,7 @@ tests:
           - exp_labels: {severity: warning, instance: c1, setting: tls_cert}
             exp_annotations:
               summary: 'tls_cert of c1 expires in 29 days'
-              description: 'Renew it; the conductor reloads it automatically (docs/guides/FORMING.md, "Certificates"). Those of a cluster were mostly made on one day, and end on one.'
+              description: 'Renew it; the conductor reloads it automatically (docs/guides/CLUSTER.md, "Certificates"). Those of a cluster were mostly made on one day, and end on one.'
       - {eval_time: 37m, alertname: FerriteCertificateEndsAtOnce, exp_alerts: []}
       - eval_time: 41m
         alertname: FerriteCertificateEndsAtOnce
@@ -343,7 +343,7 @@ tests:
           - exp_labels: {severity: critical, instance: c1, setting: tls_cert}
             exp_annotations:
               summary: 'tls_cert of c1 has expired'
-              description: 'From then on other conductors, or clients, refuse this one. Renew it now: docs/guides/FORMING.md, "Certificates".'
+              description: 'From then on other conductors, or clients, refuse this one. Renew it now: docs/guides/CLUSTER.md, "Certificates".'
   - interval: 1m
     input_series:
       - {series: 'conductor_disk_trouble{instance="c1",kind="hung"}', values: '0x4 1x15'}

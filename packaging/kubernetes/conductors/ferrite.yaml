@@ -23,7 +23,7 @@ agent.api_ca_file: /etc/ferrite/ca.pem
 boot_tls_listen: 0.0.0.0:6387
 
 # What the operator expects of Ironic. As in Metal3, cleaning erases only the partition tables.
-# A change of the three lists rolls out like any other; see docs/reference/CLUSTERING.md before you remove a name.
+# A change of the three lists rolls out like any other; see docs/guides/CLUSTER.md before you remove a name.
 enabled_hardware_types: [ipmi, redfish, idrac, fake-hardware, manual-management]
 enabled_boot_interfaces: [ipxe, pxe, http-ipxe, http, fake, redfish-virtual-media, idrac-redfish-virtual-media, redfish-https]
 enabled_deploy_interfaces: [fake, direct, autodetect, ramdisk, custom-agent, bootc]

@@ -1,14 +1,14 @@
 # Three packaged conductors on their own hosts, and a fourth that joins.
 install_on c1 c2 c3 c4
 {
-@run FORMING.md cluster init
+@run CLUSTER.md cluster init
 } >printed
 eval "$(grep 'ssh root@10.0.0.[23]' printed)"
 cd ferrite-cluster
-@run FORMING.md sudo install
+@run CLUSTER.md sudo install
 cd
 (. ferrite-cluster/admin.env; eventually says 'any 1' ferrite cluster members)
-@run FORMING.md admin.env
+@run CLUSTER.md admin.env
 ferrite node enroll 'r07n[01-10]' --driver fake-hardware --set driver_info.fake_password=x --wait
 @run CLUSTER.md cluster members
 @run CLUSTER.md cluster owners
@@ -29,9 +29,9 @@ ssh c2 'cp /source/dist/ferrite_*.deb ferrite_NEW.deb'
 @run UPGRADE.md ssh c2 apt
 
 {
-@run FORMING.md cluster token
+@run CLUSTER.md cluster token
 } >token
-@run FORMING.md --join
+@run CLUSTER.md --join
 @edit ferrite serve => terminal c4 ready ssh c4 ferrite serve --data-dir /var/lib/ferrite
 @edit ferrite1.… => $(grep -om1 'ferrite1\.[^ ]*' token)
 ferrite cluster wait c4

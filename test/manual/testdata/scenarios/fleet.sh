@@ -23,7 +23,7 @@ etag=$(curl -o /dev/null -w '%header{etag}' "$API/v1/nodes/$UUID")
 ferrite node power on r07n09 --wait
 @run HEALTH.md node timeline
 @run CLUSTER.md curl
-@run CLUSTERING.md curl
+curl -i -H 'Ferrite-Stale: 1' http://127.0.0.1:6385/v1/nodes
 
 @run CONSOLES.md
 says '' ferrite console r07n09 --log --since 2d

@@ -70,7 +70,7 @@ func redacted(u *url.URL) string {
 	return u.Redacted()
 }
 
-// HeaderStale allows a stale read in a request, and marks a stale response (docs/reference/CLUSTERING.md).
+// HeaderStale allows a stale read in a request, and marks a stale response (docs/guides/CLUSTER.md).
 const HeaderStale = "Ferrite-Stale"
 
 // EnvironmentHelp ends the help of commands that ask the API.

@@ -31,7 +31,7 @@ func newInit() *cobra.Command {
 		Use: "init", Short: "Write keys, a first user and settings for a new cluster", Args: cmdutil.NoArgs,
 		Long: `Write a folder for each host with its settings, the cluster key, a certificate authority, the first user and its role, and admin.env
 for clients. Conductors issue and renew their certificates from that authority. The command contacts no host and overwrites
-nothing. One host is enough to begin with: "ferrite cluster token" adds more. See docs/guides/FORMING.md.
+nothing. One host is enough to begin with: "ferrite cluster token" adds more. See docs/guides/CLUSTER.md.
 
 With --from, each folder also gets Ironic's settings, the policy and password files beside them, and the lines of
 "ferrite config check --drop-in". The API keeps its port, and gets a sign-in and TLS where it needs them. See docs/guides/MIGRATING.md.`,

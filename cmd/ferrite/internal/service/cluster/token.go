@@ -22,7 +22,7 @@ func newToken(a *cmdutil.API) *cobra.Command {
 	c := &cobra.Command{
 		Use: "token", Short: "Create a token with which one new conductor joins", Args: cmdutil.NoArgs,
 		Long: `Create a join token and print the command to run on the new host. The token works once. It gives that host the cluster key,
-the certificate authority, the users and the settings, so treat it like a password. See docs/guides/FORMING.md.`,
+the certificate authority, the users and the settings, so treat it like a password. See docs/guides/CLUSTER.md.`,
 		Example: "  ferrite cluster token\n  ferrite cluster token --ttl 2h -o yaml >> ferrite.yaml\n  ferrite cluster token --revoke",
 		RunE: a.Run(func(c *cobra.Command, api *client.Client, _ []string) error {
 			if revoke {

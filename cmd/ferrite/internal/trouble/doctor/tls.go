@@ -92,7 +92,7 @@ func certificateIn(file string) (*x509.Certificate, error) {
 	return all[0], nil
 }
 
-const renewIt = "renew it: FORMING.md, \"Certificates\"; the conductor reloads it automatically"
+const renewIt = "renew it: CLUSTER.md, \"Certificates\"; the conductor reloads it automatically"
 
 // judgeShown evaluates a certificate that is in use at a port.
 func judgeShown(setting, at, file string, shown, held *x509.Certificate, unread error, now time.Time) doctor.Finding {
