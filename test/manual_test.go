@@ -92,8 +92,9 @@ func TestManualReadmeAndTour(t *testing.T) {
 	address := func() string { return fmt.Sprint("127.0.0.1:", freePort(t, "tcp")) }
 	api, control, bmcPort := address(), address(), fmt.Sprint(freePort(t, "udp"))
 	start := fmt.Sprintf("DEMO_FLAGS='--api-listen %s --nats-listen %s --sim-control %s --sim-listen 0.0.0.0:%s' make run\nexport FERRITE_API=http://%[1]s", api, address(), control, bmcPort)
-	pages := readme
-	for _, name := range []string{"DEMO.md", "LIFE.md", "REPAIRS.md"} {
+	tour, _, _ := strings.Cut(manualPage(t, "docs/guides/DEMO.md"), "\n## Test without hardware\n")
+	pages := readme + tour + "\n```sh\n" + manualPage(t, "test/testdata/demo.sh") + "```\n"
+	for _, name := range []string{"LIFE.md", "REPAIRS.md"} {
 		pages += manualPage(t, "docs/guides/"+name)
 	}
 	pages += "```sh\nferrite node show r07n01 || echo the rack is gone\n```"

@@ -10,6 +10,10 @@
 // Delays are texts as in Ironic's [fake] options: "N" is N seconds, "A,B" is random between A and B and mostly near A
 // (triangular).
 //
+// The only boot device is pxe. Unlike Ironic's fake nodes, these have virtual media, boot modes and an inventory. They take Redfish's
+// steps for BIOS, RAID and firmware, and record the result: a volume of size MAX has 1000 GB, and the file name in a firmware URL
+// becomes the version. The step vendor.log_passthrough accepts any arguments, and vendor.trigger_servicewait waits for an abort or the timeout.
+//
 // # Concurrency
 //
 // Its only state is the open serial lines; all methods may be called from anywhere.

@@ -132,7 +132,8 @@ func TestEveryCommandBlockIsRun(t *testing.T) {
 		"README.md", "docs/guides/DEMO.md", "docs/guides/LIFE.md", "docs/guides/REPAIRS.md",
 		"docs/guides/AUTOMATE.md", "docs/guides/FIRST-LOGIN.md",
 	} {
-		for _, block := range regexp.MustCompile("(?ms)^```sh\n.*?^```").FindAllString(readFile(t, source+"/"+page), -1) {
+		text, _, _ := strings.Cut(readFile(t, source+"/"+page), "\n## Test without hardware\n") // the rest of DEMO.md needs scenarios
+		for _, block := range regexp.MustCompile("(?ms)^```sh\n.*?^```").FindAllString(text, -1) {
 			m.run[commandBlocks(block)[0]] = true
 		}
 	}

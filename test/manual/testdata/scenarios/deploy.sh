@@ -11,7 +11,7 @@ echo '#cloud-config' >user-data.yaml
 dnsmasq --test --conf-file=/etc/dnsmasq.d/ferrite.conf
 ferrite serve --config ferrite.yaml
 
-@run SIMULATOR.md --agents
+@run DEMO.md --agents
 ferrite node delete --select '*' --yes
 ferrite sim --bmcs 21 --listen 0.0.0.0:623 --agents --agent-speed 100 --boot-url http://127.0.0.1:6386
 ferrite node enroll web1 --bmc 127.1.0.21 --set mac=52:54:7f:01:00:15 --bmc-user admin --bmc-password-file pw --wait

@@ -1,6 +1,6 @@
 # Daily work with IPMI machines and fake ones.
 install_on c1
-@run SIMULATOR.md --sol-fault
+@run DEMO.md --sol-fault
 @edit ipmitool -I => eventually ipmitool -I
 @edit sol activate => sol activate <<<'~.'
 ferrite sim --bmcs 30 --control 127.0.0.1:6231
@@ -29,7 +29,7 @@ curl -i -H 'Ferrite-Stale: 1' http://127.0.0.1:6385/v1/nodes
 says '' ferrite console r07n09 --log --since 2d
 eventually says true field r07n09 console_enabled
 eventually says true field r07n01 console_enabled
-@run SIMULATOR.md fake-hardware
+@run DEMO.md fake-hardware
 says available field n1 provision_state
 
 eventually says Fan ferrite node problems r01n01
@@ -41,9 +41,13 @@ says 'pxe, always' ferrite node boot-device show r01n20
 eventually says '^(null)?$' field r01n01 reservation # the BMC's reset locks the node
 @run IPMI.md ipmi_quirks
 says suite3 field r01n01 driver_info.ipmi_quirks
-@run SIMULATOR.md curl
+curl -s -o /dev/null -X PUT http://127.0.0.1:6231/bmcs/0 -d '{"power": "off"}'
+curl -s -o /dev/null -X PUT http://127.0.0.1:6231/bmcs/1 -d '{"fault": "garbage", "latency": "200ms"}'
+curl -s -o /dev/null -X PUT http://127.0.0.1:6231/bmcs/2 -d '{"broken": ["heat", "memory"]}'
+curl -s -o /dev/null -X PUT http://127.0.0.1:6231/bmcs/3 -d '{"exchange_with": 4}'
 
-@run SIMULATOR.md --blades
+ferrite sim --address-base 127.2.0.1 --bmcs 24 --blades 8 --bridge-fault absent=0.1,embedded=0.3 --nodes-file blades.json
+ipmitool -I lanplus -H 127.2.0.1 -p 6230 -U admin -P password -b 7 -t 0x84 power status
 @run IPMI.md ipmi_bridging
 @edit 192.0.2.9 => 127.2.0.1 --set bmc_port=6230
 @edit 0x72 => 0x84
