@@ -160,7 +160,7 @@ func (r *powerRun) flaw(force bool) string {
 	heard := r.listen()
 	askedOff := r.verb.Final() == node.PowerOff || r.recorded == node.PowerOff
 	leftOff := !r.runsAtEnd && !askedOff
-	mayStayOff := !force || r.mishap.restart == bmcOutage // RECOVERY.md, "Machines that stayed off"
+	mayStayOff := !force || r.mishap.restart == bmcOutage // P11
 	mustBeListed := force || r.runs                       // without forcing, a tenant may shut its machine down
 
 	switch {

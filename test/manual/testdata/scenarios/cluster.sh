@@ -18,10 +18,10 @@ says 'c2 +draining +\w+ +0 ' ferrite cluster members
 @edit || break => || false
 ferrite cluster wait
 
-@run KEYS.md ferrite secrets status
+@run BACKUP.md ferrite secrets status
 eventually says 'secrets rotate' ferrite secrets status
-@run KEYS.md on any one conductor
-@run KEYS.md secrets drop
+@run BACKUP.md on any one conductor
+@run BACKUP.md secrets drop
 ferrite backup rotated.backup
 ferrite verify rotated.backup --cluster-key-file new.key
 

@@ -11,7 +11,7 @@ rpm --upgrade --nodeps --force /source/dist/ferrite-*.rpm
 [ "$before" != "$(cat /run/ferrite.service.pid)" ]
 
 ferrite cluster key | install -m 600 -o ferrite /dev/stdin /etc/new.key
-@run KEYS.md --new-key-file
+@run BACKUP.md --new-key-file
 says "$(tr + . </etc/new.key)" cat /var/lib/ferrite/cluster.key
 ferrite node power on n1 --wait
 

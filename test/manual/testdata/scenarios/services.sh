@@ -35,7 +35,7 @@ export FERRITE_API_USER=ann FERRITE_API_PASSWORD=PASSWORD
 @run TOKENS.md cat ci.token
 @run TOKENS.md token revoke
 FERRITE_API_TOKEN=$(cat ci.token) says revoked fails ferrite node list
-@run TOKENS.md token confirm
+@run BACKUP.md token confirm
 @run SIGN-IN.md ferrite login
 @skip ferrite login => it needs an issuer and a browser, which "make browser" has
 @run SIGN-IN.md ferrite person

@@ -24,7 +24,7 @@ import (
 // New returns the command "ferrite secrets".
 func New(env *cmdutil.Env) *cobra.Command {
 	return cmdutil.Group("secrets", "Rotate the key that encrypts BMC passwords", `BMC passwords and other secrets are encrypted with the cluster key before they are stored. These commands name
-keys by fingerprints, which are safe to share. See docs/guides/KEYS.md.`,
+keys by fingerprints, which are safe to share. See docs/guides/BACKUP.md.`,
 		"  ferrite secrets status\n  ferrite secrets rotate\n  ferrite secrets drop", newRotate(env), newDrop(env), newStatus(env))
 }
 

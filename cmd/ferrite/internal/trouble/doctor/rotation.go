@@ -31,7 +31,7 @@ func rotationFinding(lasts time.Duration, problem string) doctor.Finding {
 	const (
 		check  = "key rotation"
 		wanted = "a rotation that ends"
-		do     = `keep both keys, and remove the cause that "ferrite secrets status" names (docs/guides/KEYS.md)`
+		do     = `keep both keys, and remove the cause that "ferrite secrets status" names (docs/guides/BACKUP.md)`
 	)
 	switch {
 	case problem != "":
