@@ -11,5 +11,13 @@
 //
 // A site changes the table by settings and by the files of oslo.policy. [New] merges them into a [Policy], which binds each caller.
 //
+// The files are read as oslo.policy reads them: policy_file first, then the files of policy_dirs by name, and the last rule of a
+// name wins. A rule inherits the override of its former name. What cannot be evaluated allows nobody, also below a "not".
+//
+// A test compares the table with the scoped defaults of Ironic 39.0. Besides the differences in docs/guides/AUTH.md, the role
+// service in a project cannot use other projects' private runbooks, and its elevated access is limited to the domain of
+// Ferrite's own account. A vendor step needs the role of a vendor method. last_error and reservation are not hidden while they
+// are null, so that a lessee can wait for a node.
+//
 // The package does no IO and is safe for concurrent use. The zero Principal is denied everything.
 package policy

@@ -256,7 +256,7 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: 'API tokens do not work since a restore, a recovery or doubt'
-          description: 'Their scripts get 401. `ferrite token list` names them. Repeat any lost revocation, then run `ferrite token confirm --all`: docs/guides/TOKENS.md.'
+          description: 'Their scripts get 401. `ferrite token list` names them. Repeat any lost revocation, then run `ferrite token confirm --all`: docs/guides/AUTH.md.'
       - alert: FerriteUsersDiffer
         expr: 'conductor_user_file_differs == 1'
         for: 5m

@@ -462,7 +462,7 @@ tests:
           - exp_labels: {severity: warning}
             exp_annotations:
               summary: 'API tokens do not work since a restore, a recovery or doubt'
-              description: 'Their scripts get 401. `ferrite token list` names them. Repeat any lost revocation, then run `ferrite token confirm --all`: docs/guides/TOKENS.md.'
+              description: 'Their scripts get 401. `ferrite token list` names them. Repeat any lost revocation, then run `ferrite token confirm --all`: docs/guides/AUTH.md.'
       - {eval_time: 12m, alertname: FerriteTokensHeld, exp_alerts: []}
   - interval: 1m
     input_series:

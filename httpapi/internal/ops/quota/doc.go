@@ -3,6 +3,13 @@
 
 // Package quota refuses the requests with which a project would store more than its share (A5).
 //
+// Nodes, ports, port groups, volume records, allocations and runbooks count with an estimate of their memory, whoever wrote
+// them. A config drive stays on the disk, and counts with 1/32 of its size.
+//
+// Both its owner and its lessee can write a leased node, so the nodes that a project has leased out have a second share.
+// A lessee may fill half of what the other lessees leave of it, and at most the share for the nodes that it leases there.
+// Only what exceeds the second share counts against the owner. A node without an owner counts for its lessee.
+//
 // # Usage
 //
 //	q := quota.New(store, bound)

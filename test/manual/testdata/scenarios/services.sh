@@ -31,9 +31,9 @@ export FERRITE_API_USER=ann FERRITE_API_PASSWORD=PASSWORD
 @run AUTH.md policy explain
 @edit ferrite policy => says 'bob: system member' fails ferrite policy
 
-@run TOKENS.md token create
-@run TOKENS.md cat ci.token
-@run TOKENS.md token revoke
+@run AUTH.md token create
+@run AUTH.md cat ci.token
+@run AUTH.md token revoke
 FERRITE_API_TOKEN=$(cat ci.token) says revoked fails ferrite node list
 @run BACKUP.md token confirm
 @run SIGN-IN.md ferrite login

@@ -22,7 +22,7 @@ import (
 const groupLong = `Create, list and revoke tokens for scripts.
 
 A token has a role of its own, but never more rights than its creator has now. Programs send it as "Authorization: Bearer", as
-X-Auth-Token, or as the password with the token's name as the user. See docs/guides/TOKENS.md.`
+X-Auth-Token, or as the password with the token's name as the user. See docs/guides/AUTH.md.`
 
 // New returns the command "ferrite token".
 func New(env *cmdutil.Env) *cobra.Command {

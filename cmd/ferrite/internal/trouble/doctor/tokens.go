@@ -30,7 +30,7 @@ func (e *examination) tokens() {
 	}
 	if held := client.UnconfirmedTokens(list.Tokens); len(held) > 0 {
 		e.add(areaCompany.Warn(check, "not working since a restore or doubt: "+someOf(held), "tokens that are confirmed or revoked",
-			`revoke those that were revoked after the data was copied, then run "ferrite token confirm --all" (docs/guides/TOKENS.md)`))
+			`revoke those that were revoked after the data was copied, then run "ferrite token confirm --all" (docs/guides/AUTH.md)`))
 	}
 	if len(ending) > 0 {
 		e.add(areaCompany.Warn("ending tokens", "within three days, these stop working: "+someOf(ending), "tokens that last",
