@@ -27,7 +27,7 @@ var descriptions = [][2]string{
 	{"agreed agreed-added agreed-newer", "the validity of permits, and lists of drivers that earlier releases have left, which are not read"},
 	{"cluster_key_rotation join-tokens", "the phase of a key rotation, and the digests and creators of join tokens"},
 	{"api-token/", "each [API token](../guides/AUTH.md#api-tokens): its digest, role, creator and last use"},
-	{"person/ blocks sign-in-rules", "each [person of the company sign-in](../guides/SIGN-IN.md#one-record-for-each-person) with names, IDs and claims, the blocked ones, and the digest of each conductor's `oidc.roles_file`"},
+	{"person/ blocks sign-in-rules", "each [person of the company sign-in](../guides/SIGN-IN.md#what-ferrite-stores) with names, IDs and claims, the blocked ones, and the digest of each conductor's `oidc.roles_file`"},
 	{"sign-outs/", "the sessions that each user has [ended](../guides/AUTH.md#signing-out), from cluster version 8 on"},
 	{"user-files/", "each conductor's files of users and roles: their paths, keyed digests, and the creators of API tokens whom they lack"},
 	{"images", "the catalog of named images, with the first digits of their former checksums, which 0.5.0 drops when it writes"},
