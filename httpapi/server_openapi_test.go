@@ -115,7 +115,7 @@ func TestOpenAPIMatchesWrites(t *testing.T) {
 const endpointsIntro = `# API: what works, and what is ours
 
 Every route that a conductor serves. ` + "`make golden` makes this page from `/openapi.json`" + `, the OpenAPI 3.1 document that each conductor
-builds from its tables of routes and fields and serves without a login. [fields.md](fields.md) lists the fields, and [API.md](API.md) says
+builds from its tables of routes and fields and serves without a login. [fields.md](fields.md) lists the fields, and [AUTOMATE.md](../guides/AUTOMATE.md) says
 where behaviour differs from Ironic's.
 `
 

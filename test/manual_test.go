@@ -137,7 +137,7 @@ func TestManualAutomate(t *testing.T) {
 	page += "```sh\necho $(jq '.nodes | length' deployed.json) deployed\ngrep -m1 -o Idempotency-Key api.ts\n```"
 
 	api := fmt.Sprint("127.0.0.1:", freePort(t, "tcp"))
-	out := followManual(t, page, map[string]string{"main.tf": mainFile},
+	out := followManual(t, page, map[string]string{"main.tf": mainFile, "go.mod": "module mine\ngo 1.26.0\n", "mine.go": "package mine\nimport _ \"ferrite/client\"\n"},
 		"export FERRITE_API", "DEMO_FLAGS='--api-listen "+api+"' make run\nexport FERRITE_API",
 		"127.0.0.1:6385", api,
 		"tofu init", "HOME=$PROVIDER_HOME tofu init",

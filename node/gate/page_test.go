@@ -37,7 +37,7 @@ It is made from the table in [node/gate](../../node/gate/table.go). [Why is it r
 - A machine that a reboot has switched off is always switched on again.
 
 A protection belongs to the machine, so it can come from another node. The column "on" says which node has it: the node itself,
-a [child](../reference/API.md#parents-and-children) that draws its power from the machine, its parent, a second node for the same machine, or another machine of the same BMC.
+a [child](../guides/AUTOMATE.md#parents-and-children) that draws its power from the machine, its parent, a second node for the same machine, or another machine of the same BMC.
 
 Ferrite knows a second node by its BMC's address and port, or by the [GUID or serial number](../reference/IPMI.md#which-machine-answers) that it has read over the other protocol.
 A new host name is resolved only before the first command, so that request is accepted and then fails.

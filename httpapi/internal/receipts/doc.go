@@ -17,4 +17,10 @@
 // # Failure
 //
 // Refusals are *wire.Refusal, with the statuses of the IETF's draft "The Idempotency-Key HTTP Header Field".
+//
+// # Limits
+//
+// A key is kept for 24 to 25 hours, with up to 4 KiB of its answer. Above 100,000 keys the cluster keeps 90,000, and forgets the oldest of
+// the callers that have the most. A repeat that has made a job or an allocation shows it as it is now, or gets 410 if it has been deleted.
+// Quotes around a key are optional, and unlike in the draft, commas and parameters are part of it.
 package receipts

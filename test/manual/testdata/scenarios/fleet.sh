@@ -19,7 +19,6 @@ etag=$(curl -o /dev/null -w '%header{etag}' "$API/v1/nodes/$UUID")
 @run WATCH.md If-None-Match
 @edit 'If-None-Match: "7"' => "If-None-Match: $etag"
 @run WATCH.md x/fleet
-@run API.md
 ferrite node power on r07n09 --wait
 @run HEALTH.md node timeline
 @run CLUSTER.md curl
