@@ -22,4 +22,8 @@
 //
 // No write is repeated blindly: after a lost answer, as after a takeover, the volume is read again and its status decides what is left
 // to do. A part that gives up takes back its unfinished work. If Cinder is down even for that, the note remains for the next flow.
+//
+// # The account
+//
+// It needs the role admin to use other projects' volumes, and the role service to end an attachment that Nova has made.
 package cinder

@@ -25,4 +25,21 @@
 // # Failure
 //
 // Temporary failures are retried until neutron.retry_timeout has passed. Errors name the call and Neutron's answer.
+//
+// # The account
+//
+// It needs the role admin to see physical networks, segments and other projects' security groups, and in Zed to work with any port. It
+// needs the role service to write binding:profile, except in Zed.
+//
+// # Rare cases
+//
+// An attached VIF is bound at once if its node is active, or in a service without an agent. A request for a busy node waits 45 s, and then
+// gets 503. A VIF whose detach Neutron does not answer stays listed, and is bound again. Deleting a port changes nothing in Neutron, so a
+// deletion that would leave a Neutron port behind needs maintenance.
+//
+// A power-on or reboot renews outdated DHCP options first, and goes on if Neutron is unreachable for ten seconds. Only an instance that
+// boots from a volume and was moved from Ironic cannot start without Neutron.
+//
+// Static network data has addresses, routes, DNS servers and the MTU. A node's own network_data wins, and a ready-made deploy_iso gets
+// none. Unlike in Ironic, a config drive's data is not replaced if it only lacks an MTU.
 package neutron

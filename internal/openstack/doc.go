@@ -20,4 +20,7 @@
 //
 // An [Error] names the service, the call and the answer, and contains neither tokens nor passwords. A [Temporary] one is returned only
 // when the context has ended, or for a call that must not be repeated blindly. A refused password is tried ever more rarely; see [Refusals].
+//
+// All sections with the same user, password and project share those tries. Only a 401 counts, and not for an application credential, which
+// Keystone never locks.
 package openstack

@@ -31,4 +31,8 @@
 // sends their present states. Updates of other nodes pass them, unless Nova fails for all. The nodes of a request that has
 // timed out enter it once more after a few minutes. Only an event that Nova itself refuses (an unknown instance)
 // is logged, counted and dropped. After a crash a change may be reported twice, which is harmless.
+//
+// # The account
+//
+// It needs the role admin to find other projects' servers. Nova has announced that it will ask for the role service instead.
 package nova

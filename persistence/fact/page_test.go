@@ -22,7 +22,7 @@ var descriptions = [][2]string{
 	{"doubt", "the last starts that no running peer confirmed, and the evidence of an older folder"},
 	{"teardowns", "the machines that count against [the limit on teardowns](../guides/TEARDOWNS.md), and whether it has tripped"},
 	{"rabbitmq_senders", "the conductors whose settings name RabbitMQ, for which the cursor `rabbitmq` is kept"},
-	{"networks", "the Neutron network and project that [each name](../reference/OPENSTACK-SERVICES.md#networks-by-name) has led to"},
+	{"networks", "the Neutron network and project that [each name](../guides/OPENSTACK.md#networks-by-name) has led to"},
 	{"formats version-rises", "the [cluster version](../guides/UPGRADE.md#the-cluster-version), and the time at which it rises"},
 	{"agreed agreed-added agreed-newer", "the validity of permits, and lists of drivers that earlier releases have left, which are not read"},
 	{"cluster_key_rotation join-tokens", "the phase of a key rotation, and the digests and creators of join tokens"},

@@ -23,7 +23,7 @@ ferrite node enroll 'n[1-200]' --driver fake-hardware --yes --fanout 1
 grep r07n09 replayed
 
 export FERRITE_NATS_URL=nats://nats.example:4222 FERRITE_NOVA_PASSWORD=secret
-@run NOTIFICATIONS.md --nova-auth-url
+@run OPENSTACK.md --nova-auth-url
 unset FERRITE_NOVA_PASSWORD
 
 @run AUTH.md htpasswd -cB

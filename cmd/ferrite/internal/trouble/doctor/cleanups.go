@@ -41,7 +41,7 @@ func (e *examination) cleanUps() {
 	}
 	found := fmt.Sprintf("%s; %s since %s: %s", clip(hostrange.Fold(names)), oldest.name, oldest.Since.Format(time.RFC3339), e.known.Answer(oldest.Reason()))
 	e.add(report(check, found, wanted, "repair Neutron, its switch or Cinder, and the clean-up is repeated within five minutes; until then, a machine that may be in "+
-		`the agent's network is not switched on. If the service is gone for good, see docs/reference/OPENSTACK-SERVICES.md`))
+		`the agent's network is not switched on. If the service is gone for good, see docs/guides/OPENSTACK.md`))
 }
 
 type openCleanUp struct {
