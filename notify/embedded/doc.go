@@ -21,4 +21,8 @@
 //
 // Start names the address that it could not bind; errors.Is(err, syscall.EADDRINUSE) identifies a port in use. No signal is caught
 // and the process is never ended from here.
+//
+// # Restarts
+//
+// After a restart, a conductor publishes nothing to this server for three seconds, because NATS clients usually try to reconnect every two.
 package embedded

@@ -23,7 +23,7 @@ const (
 	blockNodes = 32
 )
 
-// AppendColumns appends the members count, uuids and columns to an object that has members already. docs/reference/WATCH.md has the format.
+// AppendColumns appends the members count, uuids and columns to an object that has members already. docs/reference/NOTIFICATIONS.md has the format.
 func AppendColumns(b []byte, v *View, nodes []*node.Node, fields []*Field[node.Node]) ([]byte, error) {
 	columns := make([]columnEncoder, len(fields))
 	for i, f := range fields {

@@ -1,7 +1,7 @@
 // Copyright 2026 The Ferrite Authors
 // SPDX-License-Identifier: Apache-2.0
 
-/** One field of all nodes, encoded as docs/reference/WATCH.md describes. */
+/** One field of all nodes, encoded as docs/reference/NOTIFICATIONS.md describes. */
 export type Column = { lines: string } | { values: unknown[]; width: number; codes: string };
 
 /** The answer of GET /v1/x/fleet. */

@@ -14,11 +14,11 @@ ferrite node power on 'r01n[01-03]' --wait
 
 API=$OS_ENDPOINT UUID=$(field r07n09 uuid)
 etag=$(curl -o /dev/null -w '%header{etag}' "$API/v1/nodes/$UUID")
-@run WATCH.md If-Match
+@run NOTIFICATIONS.md If-Match
 @edit 'If-Match: "7"' => "If-Match: $etag"
-@run WATCH.md If-None-Match
+@run NOTIFICATIONS.md If-None-Match
 @edit 'If-None-Match: "7"' => "If-None-Match: $etag"
-@run WATCH.md x/fleet
+@run NOTIFICATIONS.md x/fleet
 ferrite node power on r07n09 --wait
 @run HEALTH.md node timeline
 @run CLUSTER.md curl
