@@ -17,5 +17,13 @@
 // The records alone show what is left to do, so the work may stop after any write and begin again. A machine in use is marked by the
 // first write, and keeps that mark until its adoption has succeeded (F6).
 //
+// # Copies from Ironic
+//
+// A copy is marked as in use if its node in Ironic is deployed, reserved, has a VIF, is in the middle of an operation, or is in adopt
+// failed. A repeated import adds missing ports and marks, and writes the fields of nodes in enroll again, but removes nothing. A copy that
+// was verified or adopted by hand still gets its instance. Of Ironic's later changes, it gets only an owner, resource_class,
+// automated_clean or property that it lacks. A mark that a person has set or reworded stays. A node stays available only if Ferrite has not
+// erased or deployed it since its verification.
+//
 //racelist:sequential
 package intake
