@@ -13,9 +13,16 @@ printf 'name,bmc,mac\nr07n01,127.1.0.1,52:54:00:07:00:01\n' | tee rack.csv >rack
 says r07n01 env -i FERRITE_API_USER=ann FERRITE_API_PASSWORD=PASSWORD ferrite node list
 printf 'name,mac,ip,gateway,bond,bond_mode,vlan\nr07n11,%s,10.0.8.11/24,10.0.8.254,all,802.3ad,108\nr07n12,%s,dhcp,,all,,\n' \
   '52:54:00:07:00:0b 52:54:00:07:01:0b' '52:54:00:07:00:0c 52:54:00:07:01:0c' >bonds.csv
-@run ENROLL.md
+@run ENROLL.md 10.1.7.
 @edit 10.1.7. => 127.1.0.
-@run EDIT.md
+@run ENROLL.md rack7.csv
+@run ENROLL.md bonds.csv
+@run ENROLL.md fleet.csv
+@edit ferrite node enroll => ferrite node enroll --update fleet.csv --dry-run; ferrite node enroll
+ferrite node list -o csv >nodes.csv
+ferrite node enroll --file nodes.csv --dry-run
+ferrite node list -o ansible >hosts.yaml
+@run ENROLL.md node delete
 says ',10.0.9.21/24,.*,802.3ad,.*,109,' ferrite node list r07n11 -o csv
 says '^64$' field r07n09 properties.cpus
 @run TEARDOWNS.md

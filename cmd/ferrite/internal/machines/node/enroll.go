@@ -55,7 +55,7 @@ in_use, any field of a node such as driver, members such as extra.rack or proper
 ipmi_cipher_suite. Flags give the values that the file leaves out. Verification compares serial with the BMC's.
 
 --leases finds each BMC without an address by its bmc_mac, in the lease file of dnsmasq or Kea. A row without exactly one valid
-lease fails, and the others go on. With --update, the address of an enrolled node follows its lease. See docs/guides/RACK.md.
+lease fails, and the others go on. With --update, the address of an enrolled node follows its lease. See docs/guides/ENROLL.md.
 
 A machine that the file shows as in use stays in state enroll, retired and in maintenance, so that it is not erased.
 Only --ignore-columns in_use takes all machines as free. A doubtful column like Status only warns if --ignore-columns names it.

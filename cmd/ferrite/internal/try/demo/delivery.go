@@ -57,5 +57,5 @@ func (d *demo) delivered(file string) string { return filepath.Join(d.dir, deliv
 // deliveries is the command that enrolls the delivered rack.
 func (d *demo) deliveries() []try {
 	command := d.nodeCommand("enroll --file %s --leases %s --driver redfish --set redfish_verify_ca=false", d.delivered(deliverySheet), d.delivered(deliveryLeases))
-	return []try{{command, "enroll the delivered rack by its sheet; docs/guides/RACK.md then gives it passwords"}}
+	return []try{{command, "enroll the delivered rack by its sheet; docs/guides/ENROLL.md then gives it passwords"}}
 }
