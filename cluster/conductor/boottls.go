@@ -66,7 +66,7 @@ func (l *handshakeLog) Write(p []byte) (int, error) {
 	case !strings.Contains(line, "TLS handshake error"):
 		l.log.Error("boot files by TLS", "error", line)
 	case !probe && l.warned.Swap(minute) != minute:
-		l.log.Warn("a client has failed to speak TLS with the boot server: give it the CA, or remove it from boot_tls_clients", "detail", line, "see", `docs/reference/BOOT-SERVER.md, "TLS"`)
+		l.log.Warn("a client has failed to speak TLS with the boot server: give it the CA, or remove it from boot_tls_clients", "detail", line, "see", `docs/guides/BOOT.md, "TLS"`)
 	default:
 		l.log.Debug("boot files by TLS", "detail", line)
 	}
