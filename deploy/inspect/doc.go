@@ -9,6 +9,8 @@
 //
 // Changes go through the API's tables of fields, so a rule can store only what a PATCH can. docs/reference/INSPECTION.md describes hooks and rules.
 //
+// If a rule sets a new driver, the interfaces that no rule sets are reset. Within a text, a placeholder's value is spelled as in Python.
+//
 // # Concurrency
 //
 // Process does no IO and changes none of its arguments. It may be called from any goroutine.
