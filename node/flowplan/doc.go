@@ -14,5 +14,13 @@
 //
 // The package is pure. What would make a flow fail is a Problem of the plan.
 //
+// # When the ramdisk boots
+//
+// A service or manual cleaning boots the ramdisk for a step of the agent, a RAID step, a wait without seconds, and a hold that has only
+// holds and waits beside it. A cleaning also boots it for a firmware update. disable_ramdisk forbids all of that.
+//
+// A cleaning without the ramdisk ends with the machine off if it found the machine off or has changed the BIOS. A service leaves the power
+// as its steps have left it.
+//
 //racelist:sequential
 package flowplan

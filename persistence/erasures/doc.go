@@ -18,4 +18,9 @@
 // # Failure
 //
 // A Keeper logs a failed commit, and tries again a minute later.
+//
+// # Cost
+//
+// A record takes about 1 KB on disk and no memory, and holds about 300 disks. Above erasure_max_mb, owners share the space evenly, and so
+// do the lessees of an owner and the nodes of a lessee. A lessee reads neither the user nor the error of a record.
 package erasures

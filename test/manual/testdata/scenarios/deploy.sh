@@ -17,7 +17,7 @@ ferrite sim --bmcs 21 --listen 0.0.0.0:623 --agents --agent-speed 100 --boot-url
 ferrite node enroll web1 --bmc 127.1.0.21 --set mac=52:54:7f:01:00:15 --bmc-user admin --bmc-password-file pw --wait
 @run INSPECTION.md
 @edit ferrite node inventory => says /dev/ ferrite node inventory
-@run STEPS.md
+@run STEPS.md raid_interface
 eventually says raid_level field web1 raid_config
 
 echo name,bmc,mac >rack.csv
@@ -33,7 +33,7 @@ says active field r07n20 provision_state
 says ubuntu.raw field r07n03 instance_info.image_source
 @run DEPLOY.md undeploy 'r07n[17-20]'
 says available field r07n20 provision_state
-@run DEPLOY.md skip_block_devices
+@run STEPS.md skip_block_devices
 @edit ZC1A203 => SIM000002
 says active field r07n03 provision_state
 @run DEPLOY.md ferrite allocation
