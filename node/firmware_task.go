@@ -32,7 +32,7 @@ type BMCTask struct {
 	InBoot    bool      // the next boot may write the image although no task shows that
 	Same      bool      // the BMC has said that the image has the installed version
 
-	// What an update is for, and the resets that it needs (ADR 60).
+	// What an update is for, and the resets that it needs.
 	Wanted      string    // the version that the component must have afterwards; "" = any other than Before
 	MayReboot   bool      // the request's plan reboots the machine, even if this update is for the BMC
 	AsksReboot  bool      // the BMC has asked for a reset of the machine

@@ -13,7 +13,7 @@ import (
 	"time"
 )
 
-// This file has the record of what a node's operations have left open in other services, and what that forbids (ADR 57).
+// This file has the record of what a node's operations have left open in other services, and what that forbids (S18).
 // rules/flow_cleanuplife.go says how the record is kept.
 
 // CleanUp is what is left to do for a node in Neutron or Cinder. The node's owner sends RepeatCleanUp until nothing is.

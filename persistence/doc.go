@@ -38,4 +38,9 @@
 //
 // *Conflict and *NotUnique are answers, not failures. ErrNoQuorum means not written. ErrUnknown means that the outcome could not be found
 // out: read before you try again.
+//
+// # Design
+//
+// Each step between a caller and the disk is a package, because the compiler enforces a package's boundary. Packages raftstore and archive
+// do not know each other, because a running conductor neither restores nor recovers.
 package persistence

@@ -11,7 +11,7 @@ import (
 	"ferrite/node"
 )
 
-// This file turns the phases and decisions of an update into steps, which the log holds before they run (ADR 60).
+// This file turns the phases and decisions of an update into steps, which the log holds before they run (see package update).
 
 // Arguments of those steps.
 const (

@@ -16,4 +16,10 @@
 // # Failure
 //
 // Renewal needs neither disk nor network. It cannot outlast the authority, so Watch warns a month ahead and then daily.
+//
+// # Design
+//
+// Every conductor holds the authority's key. It already has the cluster key and all data, so that exposes little more, but one host cannot
+// be revoked without replacing the authority. If the leader signed, renewal would need a quorum, and a quorum needs valid certificates. An
+// authority derived from the cluster key would change with each rotation.
 package certs

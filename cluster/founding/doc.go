@@ -15,4 +15,10 @@
 // # Failure
 //
 // Gather waits until its context ends, and logs what is missing. A duplicate name or a foreign data folder ends the start.
+//
+// # Design
+//
+// The first conductor by name founds the log and adds the others, so founding, growing and replacing a voter share one path. If all
+// bootstrapped the same list, one conductor too many would make the lists differ. A partition at the very start can found two logs. Both
+// are empty and refuse each other, and the operator clears one.
 package founding

@@ -28,4 +28,10 @@
 //
 // Parameters that would change the meaning of a script are refused and named. A failed request is answered in the plain
 // words that iPXE shows on the machine's screen.
+//
+// # Design
+//
+// One ISO template serves all nodes, because an image for each node costs time and disk, and only one conductor would have it. The CD
+// carries the agent's token, which the agent would otherwise take from a lookup without authentication. The token is committed before the
+// CD is inserted, because some BMCs copy the image at once. BIOS mode has a second template, so that UEFI sites need no ISOLINUX.
 package boot

@@ -18,4 +18,13 @@
 //
 // A conductor that resumes a step that a lost conductor may have begun asks the agent first, which remembers its commands. If the agent has
 // forgotten them, repeatable steps run again; the others end with an Unknown error.
+//
+// # Design
+//
+// A config drive holds secrets, so it travels inside write_image, over TLS with the agent's pinned certificate. The price is bandwidth,
+// because the agent repeats the drive in each later answer.
+//
+// A lost RAID creation holds the node, because the stock agent cannot report its RAID configuration, and a repetition fails on the first
+// attempt's partitions. A machine that goes off during a step is noticed only at the deadline, because firmware steps switch machines off
+// themselves, and a boot at that moment can damage them.
 package direct

@@ -24,4 +24,14 @@
 //
 // A broken download resumes, also after a restart. An entry is verified again after a restart or a change to its file, and replaced
 // if it is damaged. Errors name the URL without its password and query.
+//
+// # Design
+//
+// Agents that fetch an image themselves load its server once each, hold qcow2 in memory, and find a wrong checksum only after the disk is
+// overwritten. A shared store would be one more service that must not fail, and an HTTP cache neither converts images nor knows which are
+// still needed. The cache is not the default, because it puts each deployment through a conductor's disk and network. A check of an image's
+// sum holds for one request or job only, since a file can be replaced without a new date.
+//
+// An entry from a registry is named by its repository too, because any registry can list another's digest. go-qcow2reader reads qcow2, so
+// no qemu-img runs on users' files. mikelolasagasti/xz bounds the dictionary, reads BCJ filters, and is faster than ulikunitz/xz.
 package image

@@ -18,4 +18,10 @@
 // # Failure
 //
 // The first hook or rule that fails ends the processing. The result then has an error text and no changes.
+//
+// # Design
+//
+// The node, its ports and the inventory are committed together, because clients take an inventory as proof of success, and a crash must not
+// leave half of the changes. The one action with IO, api-call, is a step after that commit. The interpreter is our own, because an
+// expression library would need an equally large translator for Ironic's language.
 package inspect

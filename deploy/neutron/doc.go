@@ -42,4 +42,13 @@
 //
 // Static network data has addresses, routes, DNS servers and the MTU. A node's own network_data wins, and a ready-made deploy_iso gets
 // none. Unlike in Ironic, a config drive's data is not replaced if it only lacks an MTU.
+//
+// # Design
+//
+// Ferrite cannot read the switch, and after a lost answer Neutron's database says nothing about the VLAN, so only waiting is safe (S18). Of
+// the statuses from 500 up, only Neutron's own 503 counts as an answer, because proxies and switch drivers give up on work that goes on.
+// The intent of a phase is the record of its writes, because a commit before and after each would cost every deployment six more.
+//
+// Waiting does not help if Neutron hides a failed unplug, or dies before it reaches the switch. Other clients are not ordered either:
+// Nova's deletion of a port can overtake the plug.
 package neutron

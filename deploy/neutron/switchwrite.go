@@ -16,7 +16,7 @@ import (
 	"ferrite/internal/sched/ctxtime"
 )
 
-// switchWriter sends the writes of one step that make Neutron configure a switch (ADR 57). Neutron stores such a write, configures the
+// switchWriter sends the writes of one step that make Neutron configure a switch. Neutron stores such a write, configures the
 // switch, and answers last. It goes on when its caller has gone, so only an answer or time shows that the switch is done.
 type switchWriter struct {
 	service *openstack.Service

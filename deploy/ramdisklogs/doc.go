@@ -11,7 +11,7 @@
 //	k.Await(ctx, uuid)                  // before anything that may end the ramdisk
 //	k.List(ctx, conductors, node)       // Serve answers the other conductors
 //
-// A bundle is one file, outside the log and the backups (ADR 50).
+// A bundle is one file, outside the log and the backups.
 //
 // # Concurrency
 //
@@ -21,4 +21,11 @@
 //
 // Nothing here fails a flow. If an agent gives no logs, a bundle without files says why. If the disk is low or too many archives wait
 // in memory, logs are dropped; the conductor's log reports that.
+//
+// # Design
+//
+// An agent's logs are large, untrusted, and may hold a tenant's secrets, so they stay out of the log. A project reads only those from its
+// own time as owner. A lessee reads none, because it may lease a node twice with others in between, and the logs show the provisioning
+// network. Redaction does not unpack a config drive that is an image, or read one above 4 MiB, so it misses text from such a drive that a
+// site's own step prints.
 package ramdisklogs

@@ -6,7 +6,7 @@
 // # Usage
 //
 // [Jobs] creates, reads, continues and cancels jobs for the API. Each conductor runs one [Runner], which works on the jobs that
-// were created there, adopts those of dead conductors, and deletes expired ones. ADR 25 explains the design.
+// were created there, adopts those of dead conductors, and deletes expired ones.
 //
 // # Concurrency
 //
@@ -25,4 +25,14 @@
 //
 // "go test ./cluster/conductor -run '^$' -bench Job -benchtime 1x" measures the cost per node at 5,000 and 50,000 nodes.
 // "go test ./httpapi/bulk -v -run TimesOfAFleet -machines 50000" computes how long fleets take to boot through links of several speeds.
+//
+// # Design
+//
+// After a crash, the next runner must know whether a reboot was accepted. So the runner commits an item for each node, and the request
+// carries that item's revision as its ticket. The node's commit and a report of failure both depend on that revision, so only one can win.
+// A queue library cannot commit together with a node. Marking a node as sent would leave unknown outcomes after each crash, and with
+// request IDs in the node, a delayed request could not be withdrawn.
+//
+// Each step rewrites the job's record, so the many nodes that are under way without a place are only bits in it. The command, not the job,
+// gives up on a node that needs a person, because a program that holds its nodes on purpose would otherwise lose its job.
 package bulk

@@ -20,4 +20,11 @@
 // are null, so that a lessee can wait for a node.
 //
 // The package does no IO and is safe for concurrent use. The zero Principal is denied everything.
+//
+// # Design
+//
+// Nearly all of Ironic's default rules fit such a row. A decision is then a few comparisons, and a refusal can name the missing role.
+// Sites' files give rights that no row can express, so an expression replaces each row that they affect. Cached lists and open watches rely
+// on verdicts that do not change, so a reload that changes the rules ends both. The API enforces visibility in its shared lookups and
+// redaction in its encoder, so a new handler inherits both.
 package policy

@@ -25,4 +25,9 @@
 // # Failure
 //
 // An unknown key or a bad value is an error that names the key, the value, where it came from and what is allowed.
+//
+// # Design
+//
+// Ferrite's own key wins even against an OS_ variable, because a site's file may keep a stale value under Ironic's name. An option of
+// Ironic's that is unsafe or cannot work here is left out with a note, and does not stop the conductor.
 package config

@@ -23,4 +23,10 @@
 //
 // All sections with the same user, password and project share those tries. Only a 401 counts, and not for an application credential, which
 // Keystone never locks.
+//
+// # Design
+//
+// A resumed flow has no caller, so access is checked during the request, and all later calls use Ferrite's account. gophercloud only signs
+// in, because its provider client repeats a write after a 401 without a check of the permit, reads error bodies without a bound, and
+// replaces a caller's token with its own.
 package openstack

@@ -45,4 +45,9 @@
 //
 // The error for a port in use names it. Datagrams for addresses outside 127/8 are dropped: the simulator can never act as a real
 // BMC. Unauthenticated packets are dropped and counted, as a BMC does.
+//
+// # Design
+//
+// A client and a server that share a codec agree in every misreading of the specification. OpenIPMI's and go-ipmi's servers need a process
+// or goroutines for each BMC, so they cannot stand in for a fleet.
 package sim

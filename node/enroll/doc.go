@@ -38,5 +38,11 @@
 // Planning reports the problems of all records at once, each with its line, so that the caller writes nothing until the input is right.
 // Input that is valid but may not be meant so is listed by [Warnings]. No message quotes a password or holds a control character.
 //
+// # Design
+//
+// The marks of machines in use are read first, because a flag that drops a column must not drop a protection (F4). The same file is read
+// again months later, so an outdated row only warns, even if its machine then stays erasable. Refusing the row would stop scripts, and
+// marking its node again would empty the pool at each run.
+//
 //racelist:sequential
 package enroll

@@ -17,7 +17,7 @@
 // A member catches up in messages of bounded size whose deadlines follow their progress (transport.go, batches.go). Until it has, it gets
 // no vote (behind.go).
 //
-// A write returns once it is in the log and visible in memory; badger gets it moments later, in a batch (ADR 16).
+// A write returns once it is in the log and visible in memory; badger gets it moments later, in a batch (see package storage).
 //
 // The folder is kept within a multiple of its live data (compact.go). A member whose disk is full leaves the log until there is room
 // (fulldisk.go).
@@ -32,4 +32,15 @@
 //
 // Open refuses and names damage that it cannot repair, or a lack of space or descriptors. An fsync error ends the process at once,
 // because a second fsync may succeed without having written; what was acknowledged is in the log, and the next start reads it.
+//
+// # Design
+//
+// Our own calls share the log's port, because hashicorp/raft forwards neither writes nor read indexes, and does not know who a peer is.
+// protoactor's remote would not do, because the log must work before actors run, and gRPC would need generated code and another port. A
+// conductor that has lost its disk joins under a new id, because raft must not count on what it once voted and stored. Dialing blocks while
+// a member counts as dead, because raft would otherwise back off and make it wait when it returns.
+//
+// The cluster key is rotated in phases, because every conductor must know a new key before any uses it, and any of them may be down. Only
+// fingerprints cross the network, since a key in the log would reach anybody who has the leaked old one. The last phase is manual, so that
+// a change with an unknown outcome has time to commit or fail.
 package raftstore

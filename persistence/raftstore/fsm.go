@@ -55,7 +55,7 @@ func (m fsm) ApplyBatch(logs []*raft.Log) []any {
 }
 
 // burstEntries is the length of a batch which shows that writers queue. Replication copies each entry several times, so the collector
-// would then take an eighth of the CPU (ADR 38).
+// would then take an eighth of the CPU.
 const burstEntries = 16
 
 // applyBytes bounds the data of the entries that are applied together.

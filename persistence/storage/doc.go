@@ -26,4 +26,13 @@
 // Unreadable data yields a *datadir.Damage with the file's name, from Open or from the read, and goes to OnDamage. Crash leftovers are
 // accepted: the state is then slightly behind the log, which is replayed from there. On a full disk a commit waits, or fails with
 // ErrNoRoom.
+//
+// # Design
+//
+// An entry in a majority of the logs cannot be lost, so a caller gains nothing by waiting for badger. The storage is written behind the
+// log, and always holds a known prefix of it. A snapshot waits for the queued writes like any reader, so the log is never truncated too
+// early.
+//
+// The writes are synchronous, because a power cut could otherwise leave badger damaged and not merely old. Keeping records in its LSM tree
+// is slower, because the memtables are small.
 package storage

@@ -21,4 +21,10 @@
 // # Failure
 //
 // A scenario ends at the first command that fails. Its processes and files vanish with its namespaces.
+//
+// # Design
+//
+// The manual's commands install packages, write to /etc and reach other hosts, and a test that rewrites them proves little. testscript is
+// no shell, and containers or virtual machines need images and an engine. ssh and systemctl are stand-ins, and one scenario boots a real
+// systemd.
 package manual

@@ -19,4 +19,11 @@
 //
 // A broken law fails the test, which prints the machine's timeline and keeps all timelines and the conductors' logs in a folder.
 // A run in which too little has happened fails too.
+//
+// # Design
+//
+// Harm lies between the parts, where nobody writes a story, and a test that asks Ferrite believes its records. So the machines judge, with
+// code that the product does not share. Users draw requests without looking at a node's state, so every protection meets what it must
+// refuse. An unknown outcome counts in Ferrite's favor, so a breach is certain. A deterministic simulation would repeat exactly, but needs
+// one clock and one scheduler under all libraries, and could not run another release.
 package safety

@@ -45,7 +45,7 @@ func New(store persistence.Store, skills node.Drivers) *Control {
 }
 
 // gate bounds how many messages of agent flows are being decided and committed at once. A thousand deployments then queue
-// here, instead of ahead of users' requests in the scheduler and the log (ADR 38).
+// here, instead of ahead of users' requests in the scheduler and the log.
 type gate struct{ *fair.Gate }
 
 // enter waits for a slot, or for the end of ctx. leave may be called more than once.

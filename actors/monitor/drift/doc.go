@@ -10,7 +10,7 @@
 //	report := w.Report(drivers, "", all) // compare
 //	go drift.Rounds{Watcher: w, ...}.Run(ctx)
 //
-// Package baseline has the rules, and ADR 61 explains the design.
+// Package baseline has the rules.
 //
 // # Concurrency
 //
@@ -20,4 +20,11 @@
 // # Failure
 //
 // Refusals are *node.Error. A machine that cannot be read keeps its last reading, whose age grows, and is tried again in a later round.
+//
+// # Design
+//
+// Drift is derived when it is asked for, because a verdict in the node's record would cost a commit for each node whenever a baseline
+// changes. Such a change therefore ends the watches that select by drift. Only a job applies a baseline (J8), because a controller would
+// turn a mistyped selector into a flash of the fleet. A node with two baselines is unknown, because merging or ranking them would flash an
+// image that nobody chose for it. A baseline's record is not sealed, so it may hold no secret.
 package drift

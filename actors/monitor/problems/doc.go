@@ -8,7 +8,7 @@
 //	board := problems.NewBoard(store, problems.Config{...}) // on every conductor: reports, selectors, acknowledgements
 //	go (&problems.Watcher{Board: board, ...}).Run(ctx)      // for the nodes of this conductor's power sync
 //
-// The rules are in package health. ADR 63 gives the reasons.
+// The rules are in package health.
 //
 // # Concurrency
 //
@@ -18,4 +18,13 @@
 //
 // What cannot be committed is kept and tried again, and its machine is not visited meanwhile. A machine that cannot be read keeps its
 // problems, and is no longer ok. Nothing here commands a BMC (M1).
+//
+// # Design
+//
+// A dead power feed breaks thousands of machines within a minute. In the nodes' records, that would change every ETag and compete with
+// commands, and one record for many nodes would be rewritten for each change. So each node's health is a separate record (M3), which a
+// watch can neither show nor select.
+//
+// A cause has only our own words, so that the machines of all vendors share a line. A log entry about a part with a readable sensor only
+// triggers a reading, because many BMCs log no recovery. Events only hasten a reading, because subscriptions are lost when a BMC restarts.
 package problems

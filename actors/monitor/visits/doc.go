@@ -13,7 +13,7 @@
 //	missed := g.Wait()
 //
 // The caller says what is due. The scheduler says when it runs: a controller has one visit at a time and a rest after each, and a source
-// that has failed is read more rarely. ADR 81 gives the reasons.
+// that has failed is read more rarely.
 //
 // # Concurrency
 //
@@ -22,4 +22,10 @@
 // # Failure
 //
 // Nothing is refused, so the caller bounds what waits. The visits that wait when the context of their group ends are dropped and counted.
+//
+// # Design
+//
+// One scheduler runs all background readings, because the scarce thing is the controller (M4). Its budget is time, because a request takes
+// a BMC between a millisecond and seconds. Users' requests do not pass it, and a controller that two conductors reach under different names
+// has two budgets.
 package visits

@@ -10,7 +10,7 @@ import (
 	"ferrite/bmc/ipmi/rmcp"
 )
 
-// A blade's commands use the record, the session and the turn of the BMC that bridges to it (ADR 59). This file follows one such command
+// A blade's commands use the record, the session and the turn of the BMC that bridges to it. This file follows one such command
 // from the packet to the answer; bladeturns.go decides which one is next.
 
 // bridge is the state of a BMC that has been asked about a blade. All logins at the BMC share it, since they take turns.

@@ -47,4 +47,20 @@
 // outstanding command have been checked; drops are counted by reason (Stats.Drops) and reported in the sending BMC's error; a BMC
 // that sends only invalid packets fails like a silent one. A caller that makes many reads yields a busy BMC while pausing
 // (busy.go). A panic quarantines only the affected BMC, for AuthBackOff.
+//
+// # Design
+//
+// A BMC drops a session after about 60 s of silence. At the power sync's default of 45 s, the readings alone keep the session, which takes
+// fewer packets than 60 s with keep-alives. The price is one session slot of each BMC. A lost RAKP 1 or 3 is sent again within its login,
+// because a BMC may count a login that is given up. The copy waits seven seconds, or a BMC that is slow to refuse would count one wrong
+// login three times.
+//
+// Blades share one command at a time, because a chassis controller has few sessions, a slow bus and small tracking tables. So a hung blade
+// delays its neighbours, and the wait for a turn does not count towards a deadline (S9). Often only a sequence number with 64 values says
+// which blade has answered. Its rest limits a controller to about twelve commands a second. A blade cannot recognize a repetition, so a
+// soft power-off is not sent again without a reading.
+//
+// A console needs its own session, because the power sync drops one after an unanswered command. An ordinary call opens it, so that no
+// second login path repeats these rules. "ipmitool sol activate" would need a process for each console, and loses input when the BMC
+// refuses a packet. Deactivate Payload ends anybody's console, so a closing line first proves that it is the holder.
 package engine

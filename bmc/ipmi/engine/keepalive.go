@@ -6,7 +6,7 @@ package engine
 import "time"
 
 // A login and its logout take ten datagrams, and a keep-alive takes two. So up to four keep-alives carry a session from
-// one reading to the next (ADR 6). They take no tokens of the rates, because they follow readings that were paced.
+// one reading to the next. They take no tokens of the rates, because they follow readings that were paced.
 
 // KeptFor is the longest pause between two readings that their session outlasts.
 func (c Config) KeptFor() time.Duration { return keptFor(c.SessionIdle) }

@@ -16,7 +16,7 @@ import (
 
 // A serial line is opened by a call on the BMC's record, so it takes the BMC's turn and obeys the rates and the lockout rules.
 // When the payload is active, the line takes the session away and the record logs in again for its next job, from another
-// port (ADR 31).
+// port.
 
 // SOLActivate names the opening of a line in errors.
 const SOLActivate = "sol activate"

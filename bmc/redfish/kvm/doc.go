@@ -1,7 +1,7 @@
 // Copyright 2026 The Ferrite Authors
 // SPDX-License-Identifier: Apache-2.0
 
-// Package kvm runs the containers that show a BMC's graphical console over VNC (ADR 40).
+// Package kvm runs the containers that show a BMC's graphical console over VNC.
 //
 // # Usage
 //
@@ -20,4 +20,11 @@
 //
 // A viewer gets a short reason in the RFB handshake; the details go to the log. New removes the containers that a killed
 // conductor of the same name has left.
+//
+// # Design
+//
+// The container's VNC server has no authentication. So it listens on loopback, on the conductor that has the viewer's WebSocket, and the
+// viewer's input is not under a permit. Ironic stores vnc_host in the node, but the port must then be open to all conductors, and a stale
+// address can lead to another node's screen. An address in driver_info would let a node's editor connect to any port that a conductor
+// reaches.
 package kvm

@@ -20,4 +20,9 @@
 // # Failure
 //
 // Temporary tells the errors that another attempt may not have. Errors hold no secret, no signed URL and no text from the registry's answer.
+//
+// # Design
+//
+// The request for a deployment resolves its image, and the layer's digest is committed with the flow. A tag can move during a deployment, a
+// cached image must not outlive its pull secret, and the rules do no IO. The client is oras-go, which adds few modules.
 package registry

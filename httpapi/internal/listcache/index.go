@@ -30,7 +30,7 @@ var indexedFilters = []string{
 }
 
 // nodeIndex holds all nodes in the order of one field, then of creation. The first list that needs it builds it, and later lists
-// bring it up to date, so commits do no work for it (ADR 24).
+// bring it up to date, so commits do no work for it.
 type nodeIndex struct {
 	compare func(a, b *node.Node) int
 

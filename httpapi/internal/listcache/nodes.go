@@ -19,7 +19,7 @@ const (
 	cacheEntryCost = 96 // bytes of an entry besides its JSON
 )
 
-// Nodes keeps the detailed JSON of nodes until they change (ADR 24). When it is full it admits nothing: clients read the fleet in
+// Nodes keeps the detailed JSON of nodes until they change. When it is full it admits nothing: clients read the fleet in
 // cycles, and any eviction order would then miss every time.
 type Nodes struct {
 	Placement func() uint64 // changes whenever an unchanged node may have another conductor; nil = nothing is cached

@@ -48,7 +48,7 @@ type tick struct {
 	outdated [wakeGroups]chan struct{} // closed, one after the other, when there is a newer tick
 }
 
-// Hub wakes watchers and long polls at common revisions, so that they can share messages and a commit wakes none of them (ADR 23).
+// Hub wakes watchers and long polls at common revisions, so that they can share messages and a commit wakes none of them.
 // Its goroutine runs only while there are waiters.
 type Hub struct {
 	cfg      Config

@@ -22,4 +22,15 @@
 // # Failure
 //
 // A datagram that cannot be sent (no route, buffer full) is dropped: UDP promises no more.
+//
+// # Design
+//
+// The package makes these system calls itself, because the batches of golang.org/x/net/ipv4 allocate for each datagram (P1), and io_uring
+// is often forbidden in containers. It reports each datagram's local address, so that one socket can simulate many BMCs. The IPMI engine
+// has a variant that builds packets in place, also for IPv6.
+//
+// Go's poller wakes a thread for each datagram, and its monitor takes the processor from a system call as long as a batch. So a socket is
+// in an epoll set only while a goroutine waits to read, and batches use RawSyscall. The garbage collector may have to wait for one batch,
+// but a thread that blocked in the call would hold a processor that others need. Datagrams set Don't Fragment, so that the kernel need not
+// number them.
 package udpbatch

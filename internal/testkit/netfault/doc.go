@@ -11,7 +11,7 @@
 //	if s.Lost("127.78.0.2:7946") { return }              // before a datagram is sent
 //	at, err := s.Relay("127.78.0.2:4248")                // for a caller that dials by itself: dialling at leads there
 //
-// It is for tests, and no part of a normal ferrite: only a build with -tags cuttable has it (ADR 14).
+// It is for tests, and no part of a normal ferrite: only a build with -tags cuttable has it.
 //
 // A cut acts like a broken cable, not like a closed port. A new connection waits for its answer, as long as the caller
 // waits. An existing one delivers nothing, closes and resets included; what was sent meanwhile arrives after the cut, as
@@ -28,4 +28,10 @@
 // # Failure
 //
 // A file that is not there cuts nothing. Follow refuses one that it cannot read; later the last that could be read stays.
+//
+// # Design
+//
+// The chaos test uses this where it has no network namespaces. A proxy could not tell senders apart, because gossip advertises one address
+// to all. With a setting in the normal binary, anybody who can change its environment could partition a cluster. BMCs, clients and an
+// external NATS are not cut. Every new path between conductors must dial through its Cable.
 package netfault

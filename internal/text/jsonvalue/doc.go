@@ -14,7 +14,7 @@
 //	err = jsonvalue.Decode(data, &fresh)      // Unmarshal, with the numbers settled
 //
 // These three handle only the common forms themselves: no white space, names in their exact case, and strings without escapes. They hand
-// every other value, or the whole text, to the library, which therefore decides what is valid. Property tests compare the two (ADR 65).
+// every other value, or the whole text, to the library, which therefore decides what is valid. Property tests compare the two.
 //
 // # Concurrency
 //
@@ -23,4 +23,10 @@
 // # Failure
 //
 // What encoding/json refuses is refused.
+//
+// # Design
+//
+// This coder uses package unsafe. So it stays only while the JSON library in go.mod would cost a PATCH more than 10 % of its CPU, or a real
+// node more than 10 % of its memory. In alternating runs of "bench api --deployed --bmcs 300", the library cost a PATCH 15 % more (the
+// median of ten pairs, which ranged from 5 to 36 %). In "bench weight", it cost 2 % more memory.
 package jsonvalue

@@ -25,4 +25,13 @@
 // # Failure
 //
 // Nothing fails, and nothing is stored. A wait ends with its context.
+//
+// # Design
+//
+// With one window for all work, a shutdown of 50,000 machines would take a day. So a node holds its place only while it uses what the
+// window protects: the boot server, a breaker, or the time in which a mistake can show (J9).
+//
+// The window of machines that boot follows their load time, because each node's record has it, whichever conductor has served the ramdisk.
+// A job can only decide when machines start, minutes before they download. So no window can protect its first machines, and the boot server
+// reports a running download as a sign of life instead.
 package pace

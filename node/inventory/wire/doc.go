@@ -21,4 +21,10 @@
 // # Failure
 //
 // An invalid request yields a *node.Error with Ironic's text, of kind Invalid (400) or NotAcceptable (406).
+//
+// # Design
+//
+// Each field has a first microversion and its own rules for POST, PATCH and sorting. One row holds all of that, so the encoders, the checks
+// and the manual cannot drift apart. Struct tags cannot hold these rules, and Ironic's JSON schemas give neither the versions nor who may
+// change what. The table does not support a field whose shape differs between versions.
 package wire

@@ -14,7 +14,7 @@ interface Grid {
   gap: number;
 }
 
-/** Writes cells straight into pixels, which is faster than fillRect or WebGL without a GPU (ADR 33). */
+/** Writes cells straight into pixels, which is faster than fillRect or WebGL without a GPU. */
 export class Raster {
   readonly image: ImageData;
   private pixels: Int32Array;

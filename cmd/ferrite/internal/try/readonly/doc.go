@@ -5,4 +5,9 @@
 //
 // It judges the request itself, and trusts neither the driver's description of it nor the BMC's links. Its functions fit the field
 // Intercept of the two engines, and may be called from any goroutine. A request that it stops is not sent, and ends with an error.
+//
+// # Design
+//
+// An owner will try Ferrite only if the first step cannot harm a machine. Permits would rest on each caller marking its request correctly,
+// and a proxy would have its own sessions, so that the check would not try ours. A new reading IPMI command needs a line in this filter.
 package readonly
