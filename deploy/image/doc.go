@@ -34,4 +34,10 @@
 //
 // An entry from a registry is named by its repository too, because any registry can list another's digest. go-qcow2reader reads qcow2, so
 // no qemu-img runs on users' files. mikelolasagasti/xz bounds the dictionary, reads BCJ filters, and is faster than ulikunitz/xz.
+//
+// # Limits
+//
+// A qcow2 image with a backing file, a data file or encryption is refused. A compression's window may have 128 MiB. A download that stalls
+// for 60 s resumes, and five attempts without progress fail it. The cache leaves twice disk_min_free_mb free. A cached image can be
+// deployed while its source is down, unless it is from a registry or its file of checksums has not been read since the start.
 package image

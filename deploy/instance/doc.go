@@ -16,4 +16,12 @@
 // # Failure
 //
 // Errors name the field and leave out the node. They never repeat a key or user data, which may be secret.
+//
+// # Rebuilds and addresses
+//
+// In a rebuild, only a serial number, WWN or path moves the system to another disk. A size, name or model must mean the disk of the last
+// image.
+//
+// After a failed teardown, the old system may still use its address. No deployment gets that address until the machine is seen off, or its
+// node is undeployed, rebuilt or deleted.
 package instance

@@ -160,7 +160,7 @@ func (l *serverLog) Printf(format string, args ...any) {
 	line := fmt.Sprintf(format, args...)
 	// An agent that distrusts the API reports that nowhere, and its node waits for half an hour.
 	if minute := time.Now().Unix() / 60; refusesCertificate(args) && l.warned.Swap(minute) != minute {
-		l.log.Warn("a client seems not to trust the API's certificate: if it is a deploy agent, name the CA in agent.api_ca_file", "detail", line, "see", `docs/reference/DEPLOYMENT.md, "TLS"`)
+		l.log.Warn("a client seems not to trust the API's certificate: if it is a deploy agent, name the CA in agent.api_ca_file", "detail", line, "see", `docs/guides/DEPLOY.md, "TLS"`)
 		return
 	}
 	l.log.Debug("http", "detail", line)
