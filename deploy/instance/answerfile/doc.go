@@ -12,4 +12,9 @@
 // # Concurrency
 //
 // All functions are pure, so each conductor makes the same bytes.
+//
+// # How installers find the file
+//
+// The drive has FAT16, and the label OEMDRV for ks.cfg or CIDATA for user-data. The URL of the file with a slash added is a folder for the
+// NoCloud source of cloud-init. That URL is a secret for one installation, and appears in no log, notification or answer of the API.
 package answerfile
