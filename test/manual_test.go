@@ -97,7 +97,10 @@ func TestManualReadmeAndTour(t *testing.T) {
 	for _, name := range []string{"LIFE.md", "REPAIRS.md"} {
 		pages += manualPage(t, "docs/guides/"+name)
 	}
-	pages += "```sh\nferrite node show r07n01 || echo the rack is gone\n```"
+	const retire = "\n## Retire a rack\n"
+	pages = strings.Replace(pages, retire, "\n```sh\n"+manualPage(t, "test/testdata/reinstall.sh")+"```"+retire, 1)
+	pages = strings.Replace(pages, "--expect-in-use 8", "--expect-in-use 10", 1) // the two scripts have deployed r07n09 and r07n11
+	pages += "```sh\nferrite node erasures r07n09\nferrite node show r07n01 || echo the rack is gone\n```"
 	// These check what REPAIRS.md only says: a protected node keeps its system, the address follows the card, and the disk outlives the board.
 	const (
 		protect       = "ferrite node set r07n01 protected=true"

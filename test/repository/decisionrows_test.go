@@ -65,13 +65,13 @@ func TestEachRowOfTheDecisionTablesHasAStory(t *testing.T) { // I5, D3
 // checkRows compares the table or list below a header with the wanted rows, and looks for their stories in a file.
 func checkRows(t *testing.T, header, file string, want []rowStories) {
 	t.Helper()
-	page, err := fs.ReadFile(checkout, "docs/guides/REPAIRS.md")
+	page, err := fs.ReadFile(checkout, invariants)
 	require.NoError(t, err)
 	cases, err := fs.ReadFile(checkout, file)
 	require.NoError(t, err)
 
 	_, rest, found := strings.Cut(string(page), header)
-	require.True(t, found, "REPAIRS.md lacks the header %q", header)
+	require.True(t, found, "%s lacks the header %q", invariants, header)
 	table, _, _ := strings.Cut(rest, "\n\n")
 	rows := regexp.MustCompile(`\n[|-] `).Split(table, -1)[1:]
 	require.Len(t, rows, len(want), "give each row a story in %s, and list it here", file)

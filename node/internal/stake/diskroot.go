@@ -11,7 +11,7 @@ import (
 	"ferrite/node/rootdevice"
 )
 
-// This file is the table "Which disk gets the image" of docs/guides/REPAIRS.md. The first row that fits decides (D3).
+// This file is the table "Which disk gets the image" of invariant D3. The first row that fits decides.
 
 // RootStop is why no disk may get an image.
 type RootStop uint8

@@ -30,7 +30,7 @@ func newBMCSighting(s Sighting) *bmcSighting {
 	return b
 }
 
-// verdict is the table "Which machine answers" of docs/guides/REPAIRS.md. The first row that fits decides.
+// verdict is the table "Which machine answers" of invariant I5. The first row that fits decides.
 func (b *bmcSighting) verdict() Verdict {
 	owners := those(b.Holders, b.belongsTo)
 	looksOwn := !b.contradicts() || b.resemblesOwn()
