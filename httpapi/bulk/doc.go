@@ -35,4 +35,14 @@
 //
 // Each step rewrites the job's record, so the many nodes that are under way without a place are only bits in it. The command, not the job,
 // gives up on a node that needs a person, because a program that holds its nodes on purpose would otherwise lose its job.
+//
+// # Waiting and expiry
+//
+// A request is repeated for two minutes while the cluster is unavailable, or while a patch meets a locked node. At a limit on concurrent
+// work, it is repeated for as long as any other node of the job makes progress. After a takeover, the nodes' timeouts and the pause
+// between waves begin again.
+//
+// A job's arguments are stored encrypted, so only its creator may retry a provision, firmware or patch job. A retry harms only the
+// machines in use that the first job has counted, unless it counts again. Finished jobs expire early above 1,000 jobs or a million
+// results.
 package bulk

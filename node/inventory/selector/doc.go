@@ -9,7 +9,7 @@
 //	if s.Matches(n) { ... }
 //
 // Blanks separate terms. A node matches if one name term names it (or there is no name term), no !name term names it,
-// and every field term holds. docs/reference/SELECTORS.md has the grammar. A Review finds exclusions that are valid but may be mistyped.
+// and every field term holds. docs/guides/BULK.md has the grammar. A Review finds exclusions that are valid but may be mistyped.
 //
 // [Fields] and [Find] give the same fields to columns and exports. Some, like mac, are not in a node's record: Bind gives them their [Lookups].
 //

@@ -8,9 +8,30 @@ ferrite sim --bmcs 30 --control 127.0.0.1:6231
 @edit ferrite serve => ferrite serve --health-check-interval 1m
 enroll 'r01n[01-20],r07n01,r07n09' '127.1.0.[1-22]'
 ferrite node power on 'r01n[01-03]' --wait
-@run BULK.md
+@run BULK.md ferrite node
 @edit --interval 5m => --interval 1s
+@run BULK.md ferrite job
 @edit show JOB => show "$(ferrite job list -o json | jq -r '.[0].uuid')"
+cat >drain.sh <<'END'
+@run BULK.md squeue
+END
+cat >resume.sh <<'END'
+@run BULK.md SlurmdStartTime
+END
+# These stand in for a Slurm without jobs, whose nodes are back at once.
+mkdir slurm
+echo '#!/bin/sh' >slurm/squeue
+cat >slurm/scontrol <<'END'
+#!/bin/sh
+case $2 in
+hostnames) echo "$3" ;;
+node) echo SlurmdStartTime=2999-01-01T00:00:00 ;;
+*) echo "$2 $3" >>slurm/updates ;;
+esac
+END
+chmod +x drain.sh resume.sh slurm/*
+PATH=$PWD/slurm:$PATH ferrite node power reboot 'r01n[01-02]' --wave-size 1 --before ./drain.sh --after ./resume.sh
+says 'r01n01 state=drain .*r01n01 state=resume .*r01n02 state=drain .*r01n02 state=resume' xargs -a slurm/updates
 
 API=$OS_ENDPOINT UUID=$(field r07n09 uuid)
 etag=$(curl -o /dev/null -w '%header{etag}' "$API/v1/nodes/$UUID")
