@@ -45,7 +45,7 @@ type JobRequest struct {
 	Selector string         `json:"selector"`         // like "r[01-40]n[1-9] power=on"
 	Verb     string         `json:"verb"`             // power, provision, maintenance, patch, delete or firmware
 	Target   string         `json:"target,omitempty"` // power target, provision verb, or "on" or "off" for maintenance
-	Args     map[string]any `json:"args,omitempty"`   // further keys of the single request, like reason or clean_steps; docs/reference/UPDATES.md has those of firmware
+	Args     map[string]any `json:"args,omitempty"`   // further keys of the single request, like reason or clean_steps; /openapi.json has those of each verb
 	Patch    []Op           `json:"-"`
 	JobOptions
 }

@@ -31,7 +31,7 @@ var descriptions = [][2]string{
 	{"sign-outs/", "the sessions that each user has [ended](../guides/AUTH.md#signing-out), from cluster version 8 on"},
 	{"user-files/", "each conductor's files of users and roles: their paths, keyed digests, and the creators of API tokens whom they lack"},
 	{"images", "the catalog of named images, with the first digits of their former checksums, which 0.5.0 drops when it writes"},
-	{"baselines baseline/", "the mark of the last change to [baselines](../guides/BASELINES.md), and each baseline"},
+	{"baselines baseline/", "the mark of the last change to [baselines](../guides/FIRMWARE.md), and each baseline"},
 	{"health health/", "the mark of the last change to any node's [problems](../guides/PROBLEMS.md), and the record of each node, which begins with its format, 1"},
 	{"readings/", "when the periodic checks last found nodes unchanged"},
 	{"nova/", "the nodes whose power change Nova has missed"},

@@ -27,4 +27,9 @@
 // changes. Such a change therefore ends the watches that select by drift. Only a job applies a baseline (J8), because a controller would
 // turn a mistyped selector into a flash of the fleet. A node with two baselines is unknown, because merging or ranking them would flash an
 // image that nobody chose for it. A baseline's record is not sealed, so it may hold no secret.
+//
+// # Limits
+//
+// A cluster holds 100 baselines of 128 KiB each and 4 MiB in all, whose host ranges may stand for 1,000,000 names. After a start or a
+// change to a baseline, a request for drift waits up to 30 s for the first comparison, and then gets 503.
 package drift

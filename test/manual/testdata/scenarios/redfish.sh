@@ -12,6 +12,5 @@ ferrite node set rf0 name=web1
 says virtual-media field web1 boot_interface
 ferrite node set web1 name=r07n09
 @run FIRMWARE.md
-@edit r01n19 => r07n09
 @edit model=C100 => model=Simulated*
 says TAG0000 ferrite node inventory r07n09 # the serial number of a Dell is its service tag
