@@ -270,7 +270,7 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: 'the limit on teardowns has tripped'
-          description: 'Further teardowns of machines in use are refused. Find and stop the cause, then run `ferrite teardown-limit lift`: docs/guides/TEARDOWNS.md.'
+          description: 'Further teardowns of machines in use are refused. Find and stop the cause, then run `ferrite teardown-limit lift`: docs/guides/REFUSALS.md.'
       - alert: FerriteDataDamaged
         expr: 'conductor_disk_trouble{kind="damaged"} == 1'
         for: 5m

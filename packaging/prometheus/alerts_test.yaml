@@ -448,7 +448,7 @@ tests:
           - exp_labels: {severity: critical}
             exp_annotations:
               summary: 'the limit on teardowns has tripped'
-              description: 'Further teardowns of machines in use are refused. Find and stop the cause, then run `ferrite teardown-limit lift`: docs/guides/TEARDOWNS.md.'
+              description: 'Further teardowns of machines in use are refused. Find and stop the cause, then run `ferrite teardown-limit lift`: docs/guides/REFUSALS.md.'
       - {eval_time: 13m, alertname: FerriteTeardownLimit, exp_alerts: []}
   - interval: 1m
     input_series:

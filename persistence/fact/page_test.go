@@ -20,7 +20,7 @@ var update = flag.Bool("update", false, "rewrite the table of settings in FORMAT
 var descriptions = [][2]string{
 	{"cluster_id recovered", "the identity of the cluster, and its last recovery"},
 	{"doubt", "the last starts that no running peer confirmed, and the evidence of an older folder"},
-	{"teardowns", "the machines that count against [the limit on teardowns](../guides/TEARDOWNS.md), and whether it has tripped"},
+	{"teardowns", "the machines that count against [the limit on teardowns](../guides/REFUSALS.md), and whether it has tripped"},
 	{"rabbitmq_senders", "the conductors whose settings name RabbitMQ, for which the cursor `rabbitmq` is kept"},
 	{"networks", "the Neutron network and project that [each name](../guides/OPENSTACK.md#networks-by-name) has led to"},
 	{"formats version-rises", "the [cluster version](../guides/UPGRADE.md#the-cluster-version), and the time at which it rises"},

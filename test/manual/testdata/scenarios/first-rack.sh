@@ -25,7 +25,7 @@ ferrite node list -o ansible >hosts.yaml
 @run ENROLL.md node delete
 says ',10.0.9.21/24,.*,802.3ad,.*,109,' ferrite node list r07n11 -o csv
 says '^64$' field r07n09 properties.cpus
-@run TEARDOWNS.md
+@run REFUSALS.md
 says '410 more' ferrite teardown-limit show
 @run FIRST-RACK.md backup.env
 @run BACKUP.md ferrite-backup.timer

@@ -19,10 +19,10 @@ func (e *examination) teardownLimit() {
 	switch limit := e.metrics.Count("conductor_teardown_limit"); {
 	case limit == 0:
 		e.add(areaConductor.Warn(check, "off: one mistake can erase all machines in use", "a limit",
-			"remove max_teardowns_per_hour: 0 from all conductors and restart them (docs/guides/TEARDOWNS.md)"))
+			"remove max_teardowns_per_hour: 0 from all conductors and restart them (docs/guides/REFUSALS.md)"))
 	case e.metrics.Count("conductor_teardown_limit_tripped") > 0:
 		e.add(areaConductor.Fail(check, fmt.Sprintf("the limit of %d in an hour has tripped, so the teardowns that it counts are refused", limit), "teardowns within the limit",
-			`find and stop the cause, then run "ferrite teardown-limit lift" (docs/guides/TEARDOWNS.md)`))
+			`find and stop the cause, then run "ferrite teardown-limit lift" (docs/guides/REFUSALS.md)`))
 	default:
 		e.add(areaConductor.OK(check, "%d of %d in an hour", e.metrics.Count("conductor_teardown_limit_counted"), limit))
 	}

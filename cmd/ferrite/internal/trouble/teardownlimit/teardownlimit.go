@@ -22,7 +22,7 @@ const groupLong = `Show or lift the hourly limit on tearing down machines in use
 
 The setting max_teardowns_per_hour limits how many machines in use the cluster undeploys, rebuilds or deletes in an hour. One
 request more trips the limit, and all such requests get 503 until an admin lifts it. By default the limit is a tenth of the
-machines in use, from 50 to 1,000, and counts only erasures outside of jobs with a confirmed count. See docs/guides/TEARDOWNS.md.`
+machines in use, from 50 to 1,000, and counts only erasures outside of jobs with a confirmed count. See docs/guides/REFUSALS.md.`
 
 // New returns the command "ferrite teardown-limit".
 func New(env *cmdutil.Env) *cobra.Command {
@@ -74,7 +74,7 @@ func printLimit(w io.Writer, l *client.TeardownLimit) {
 	case l.Tripped:
 		fmt.Fprintf(w, "The limit of %s in an hour tripped at %s. The teardowns that it counts are refused.\n",
 			prose.Count(l.Limit, "machine"), l.TrippedAt.Format(time.RFC3339))
-		fmt.Fprintln(w, `Find and stop the cause (see docs/guides/TEARDOWNS.md), then run "ferrite teardown-limit lift".`)
+		fmt.Fprintln(w, `Find and stop the cause (see docs/guides/REFUSALS.md), then run "ferrite teardown-limit lift".`)
 	default:
 		fmt.Fprintf(w, "The limit is %s in an hour. With %d counted, %d more can be torn down now.\n", prose.Count(l.Limit, "machine"), l.Counted, *l.Remaining)
 	}
