@@ -17,6 +17,10 @@
 //	all, err := d.Sensors.Sensors(ctx, n)   // one command a sensor, once its records are known
 //	defer c.Close(ctx)                      // ends all sessions with the BMCs
 //
+// # Passwords
+//
+// A change asks the BMC for the session's user ID, checks the name of that ID, and sends the 16-byte form of Set User Password.
+//
 // # Concurrency
 //
 // All methods are safe for concurrent use; package engine describes the order of commands.

@@ -39,7 +39,7 @@ It is made from the table in [node/gate](../../node/gate/table.go). [Why is it r
 A protection belongs to the machine, so it can come from another node. The column "on" says which node has it: the node itself,
 a [child](../guides/AUTOMATE.md#parents-and-children) that draws its power from the machine, its parent, a second node for the same machine, or another machine of the same BMC.
 
-Ferrite knows a second node by its BMC's address and port, or by the [GUID or serial number](../reference/IPMI.md#which-machine-answers) that it has read over the other protocol.
+Ferrite knows a second node by its BMC's address and port, or by the [GUID or serial number](../reference/BMCS.md#which-machine-answers) that it has read over the other protocol.
 A new host name is resolved only before the first command, so that request is accepted and then fails.
 
 The column "it stops" says where a command comes from. A *flow* is an operation that runs as a list of steps, such as a deployment or a cleaning.

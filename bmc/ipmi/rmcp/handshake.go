@@ -296,7 +296,7 @@ func (h *Handshake) orUnlike(err error) error {
 	if h.Login.Quirks&(QuirkOpenPriv|QuirkPadUser) != 0 {
 		return err
 	}
-	return fmt.Errorf("%w; or this BMC needs ipmi_quirks or properties/vendor, see Quirks in docs/reference/IPMI.md", err)
+	return fmt.Errorf("%w; or this BMC needs ipmi_quirks or properties/vendor, see Quirks in docs/reference/BMCS.md", err)
 }
 
 func (h *Handshake) rakp4(p []byte) (*Session, error) {

@@ -59,7 +59,7 @@ eventually says Fan ferrite node problems r01n01
 @run SENSOR-DATA.md node sensors
 says 'pxe, always' ferrite node boot-device show r01n20
 eventually says '^(null)?$' field r01n01 reservation # the BMC's reset locks the node
-@run IPMI.md ipmi_quirks
+@run BMCS.md ipmi_quirks
 says suite3 field r01n01 driver_info.ipmi_quirks
 curl -s -o /dev/null -X PUT http://127.0.0.1:6231/bmcs/0 -d '{"power": "off"}'
 curl -s -o /dev/null -X PUT http://127.0.0.1:6231/bmcs/1 -d '{"fault": "garbage", "latency": "200ms"}'
@@ -68,7 +68,7 @@ curl -s -o /dev/null -X PUT http://127.0.0.1:6231/bmcs/3 -d '{"exchange_with": 4
 
 ferrite sim --address-base 127.2.0.1 --bmcs 24 --blades 8 --bridge-fault absent=0.1,embedded=0.3 --nodes-file blades.json
 ipmitool -I lanplus -H 127.2.0.1 -p 6230 -U admin -P password -b 7 -t 0x84 power status
-@run IPMI.md ipmi_bridging
+@run BMCS.md ipmi_bridging
 @edit 192.0.2.9 => 127.2.0.1 --set bmc_port=6230
 @edit 0x72 => 0x84
 says 'power off' field b1 power_state

@@ -1,12 +1,12 @@
 # A simulated Redfish machine.
 install_on c1
 ferrite serve
-@run REDFISH.md ferrite sim
+@run BMCS.md ferrite sim
 @edit :8443 & => :8443
 eventually says 'power on' field rf0 power_state
-@run REDFISH.md apply_configuration
+@run BMCS.md apply_configuration
 says Disabled baremetal node bios setting show rf0 LogicalProc
-@run REDFISH.md create_subscription
+@run BMCS.md create_subscription
 ferrite node set rf0 name=web1
 @run BOOT.md boot_interface
 says virtual-media field web1 boot_interface
