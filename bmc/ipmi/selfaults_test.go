@@ -63,7 +63,7 @@ func TestFreeIPMIJudgesEventsAlike(t *testing.T) {
 			differences = append(differences, fmt.Sprintf("%02x %02x %x  %-8s %-8s %s: %s", c.sensorType, c.eventType, c.offset, ours, theirs, sensorKind(c.sensorType), state))
 		}
 	}
-	head := "# Sensor type, event type and offset of an assertion; its severity in Ferrite and in FreeIPMI. docs/reference/HEALTH.md gives the reasons."
+	head := "# Sensor type, event type and offset of an assertion; its severity in Ferrite and in FreeIPMI. bmc/ipmi/states.go gives the reasons."
 	text := strings.Join(slices.Concat([]string{head}, differences, slices.Sorted(maps.Keys(unjudged))), "\n") + "\n"
 	if *update {
 		require.NoError(t, os.WriteFile(golden, []byte(text), 0o644))

@@ -11,7 +11,14 @@ import (
 )
 
 // The states of a sensor, and the events of a log, are judged by their codes: the sensor type, the event/reading type and the offset
-// (IPMI v2.0, tables 42-1 to 42-3). docs/reference/HEALTH.md says where this differs from FreeIPMI.
+// (IPMI v2.0, tables 42-1 to 42-3). The severities are those of FreeIPMI, apart from the events in testdata/freeipmi-differences.txt:
+//
+//   - Boots, watchdogs, logins, buttons and the like are no problem, because they are no faults of the hardware, and deployments cause many.
+//   - Absent parts, fans at rest and a bare "asserted" are no problem, because they are normal on many machines, or differ by vendor.
+//   - Firmware errors about a floppy, keyboard, screen or boot medium are no problem, because servers run without these.
+//   - Predicted failures, lost redundancy, an open chassis and the like are warnings, because the machine still works, and critical health
+//     can keep it out of allocations.
+//   - Generic states count for all sensor types, because the specification gives them one meaning. A deassertion ends its problem.
 
 // Sensor types.
 const (

@@ -10,6 +10,14 @@
 //
 // The rules are in package health.
 //
+// # When a machine is read
+//
+// The BMC's status comes with each power sync, and its event log is read in each interval. Sensors cost more, so they are read at the first
+// check, when the status or the log reports a fault, in each interval while a part is broken or the log cannot be read, and otherwise daily.
+//
+// The first check comes a minute after the verification, and waits for up to one interval while the cluster is busy. A check that fails is
+// repeated after 2, 4, 8 and then 16 intervals, but at least once a day.
+//
 // # Concurrency
 //
 // A Board may be used from any goroutine. A Watcher has one loop, which alone decides and commits, and package visits runs its readings.

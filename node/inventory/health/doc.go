@@ -10,6 +10,13 @@
 //
 // Drivers describe what they find as a Fault, in the words of this package. A Problem is a fault over time.
 //
+// # Rules
+//
+// A fault that appears for the third time within a day ends only after an hour without it. A machine keeps its 24 worst problems.
+//
+// Two inventories are compared only if both come from the agent or both from the BMC, and show the same serial number. The agent's disks
+// are compared only under the same RAID configuration, and without USB and network disks.
+//
 // # Concurrency
 //
 // The rules do no IO and read no clock. A Record is a value, and Sightings belong to one goroutine.

@@ -8,4 +8,9 @@
 //
 // A Bloom filter would bound the set's digest too, but each false match would hide an error. Some BMCs ignore queries, so a page stands for
 // the log only after it was seen to fit.
+//
+// An entry is new if it was not there at the last check, or if its count has risen, so a cleared log or a wrong clock hides nothing. Two limits
+// can hide an entry. Of a log that lists only links, the 100 entries with the highest ids are read. And only the last 256 faults and recoveries
+// are remembered one by one, so a new entry with a wrong time can be mistaken for an older one that the log has dropped.
+// A log of more than 24 MB or 16,384 entries is reported as unreadable.
 package eventlog

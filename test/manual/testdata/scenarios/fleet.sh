@@ -4,7 +4,7 @@ install_on c1
 @edit ipmitool -I => eventually ipmitool -I
 @edit sol activate => sol activate <<<'~.'
 ferrite sim --bmcs 30 --control 127.0.0.1:6231
-@run SENSOR-DATA.md ferrite serve
+@run PROBLEMS.md ferrite serve
 @edit ferrite serve => ferrite serve --health-check-interval 1m
 enroll 'r01n[01-20],r07n01,r07n09' '127.1.0.[1-22]'
 ferrite node power on 'r01n[01-03]' --wait
@@ -41,7 +41,9 @@ etag=$(curl -o /dev/null -w '%header{etag}' "$API/v1/nodes/$UUID")
 @edit 'If-None-Match: "7"' => "If-None-Match: $etag"
 @run NOTIFICATIONS.md x/fleet
 ferrite node power on r07n09 --wait
-@run HEALTH.md node timeline
+ferrite node timeline r07n09 --since 2h
+ferrite node timeline r07n09 --kind bmc,takeover
+ferrite node timeline r07n09 --request req-5f0c2b1e -o json
 @run CLUSTER.md curl
 curl -i -H 'Ferrite-Stale: 1' http://127.0.0.1:6385/v1/nodes
 
@@ -53,10 +55,14 @@ eventually says true field r07n01 console_enabled
 says available field n1 provision_state
 
 eventually says Fan ferrite node problems r01n01
-@run PROBLEMS.md
-@run HEALTH.md background_readings
-@run SENSOR-DATA.md sensor_health
-@run SENSOR-DATA.md node sensors
+@run PROBLEMS.md ferrite node
+@run PROBLEMS.md background_readings
+ferrite node list --fields name,sensor_health,sensor_health_sensors
+ferrite node sensors 'r01n[01-20]' --type temperature --alarms
+ferrite node events 'r01n[01-20]' --clear
+ferrite node identify on r01n01 --seconds 120
+ferrite node boot-device pxe 'r01n[01-20]' --persistent
+ferrite node bmc-reset cold r01n01
 says 'pxe, always' ferrite node boot-device show r01n20
 eventually says '^(null)?$' field r01n01 reservation # the BMC's reset locks the node
 @run BMCS.md ipmi_quirks

@@ -11,7 +11,7 @@ import (
 
 // healthLag warns if the conductor's health checks do not keep their interval.
 func (e *examination) healthLag() {
-	const advice = "if machines were just added, wait for their first checks; otherwise raise health_check_interval, or add a conductor (docs/reference/HEALTH.md)"
+	const advice = "if machines were just added, wait for their first checks; otherwise raise health_check_interval, or add a conductor (docs/guides/PROBLEMS.md)"
 	late := e.metrics.Count("conductor_health_late_nodes")
 	if late == 0 {
 		return

@@ -29,6 +29,6 @@ func (e *examination) unreadSources() {
 		}
 		found := fmt.Sprintf("%s cannot be read on %s: %s; %s: %s",
 			u.Source, prose.Count(u.Nodes, "node"), hostrange.Shorten(u.Hosts, uncleanableNames), u.Example, e.quote(u.Reason))
-		e.add(areaConductor.Warn(check, found, wanted, "check the rights of the BMC's user, or turn the node's background readings off (docs/reference/HEALTH.md)"))
+		e.add(areaConductor.Warn(check, found, wanted, "check the rights of the BMC's user, or turn the node's background readings off (docs/guides/PROBLEMS.md)"))
 	}
 }
