@@ -8,6 +8,12 @@
 // [Describe] returns the driver. Its keys of driver_info are the same for all programs, so a conductor without a
 // program can still place its nodes and seal their passwords. [Check] tries a program without a conductor.
 //
+// # Resting devices
+//
+// A device rests if two calls in a row for it end the program, fail slowly or fail with maybe_login: its calls then fail at once, so the other
+// devices keep the program. For the power sync, the rest doubles up to four minutes. For a command it lasts at most 15 seconds, so that its
+// retries reach the device. If the device answers for its other outlets, only the one outlet rests.
+//
 // # Concurrency
 //
 // A device gets one call at a time, and a program as many as it has asked for. Programs share nothing.
