@@ -38,13 +38,13 @@ func (k TroubleKind) Summary() string {
 func (k TroubleKind) NextStep() string {
 	switch k {
 	case DiskHung:
-		return "check its disk and the kernel's log; it returns by itself when the disk does (docs/reference/DATA-FOLDER.md)"
+		return "check its disk and the kernel's log; it returns by itself when the disk does (docs/guides/TROUBLESHOOTING.md)"
 	case DataDamaged:
-		return "it repairs itself from a sound copy; if this lasts, read its log and check its disk (docs/reference/DATA-FOLDER.md)"
+		return "it repairs itself from a sound copy; if this lasts, read its log and check its disk (docs/guides/TROUBLESHOOTING.md)"
 	case DataDisputed:
-		return "keep all data folders, read its log, and find out whose data is right (docs/reference/DATA-FOLDER.md)"
+		return "keep all data folders, read its log, and find out whose data is right (docs/guides/TROUBLESHOOTING.md)"
 	}
-	return "read its log (docs/reference/DATA-FOLDER.md)"
+	return "read its log (docs/guides/TROUBLESHOOTING.md)"
 }
 
 // Trouble is what is wrong with a member's disk or data. The zero value means that nothing is.

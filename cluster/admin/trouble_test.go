@@ -22,7 +22,7 @@ func TestOnlyTroubleThatDisablesIsAProblem(t *testing.T) {
 	assert.Empty(t, noteTrouble(&damaged, persistence.Trouble{Kind: persistence.DataDamaged, Text: "000012.sst has a bad block"}))
 	assert.True(t, damaged.Trouble.Disables)
 	assert.Contains(t, damaged.Problem, "its data is damaged: 000012.sst has a bad block; ")
-	assert.Contains(t, damaged.Problem, "docs/reference/DATA-FOLDER.md")
+	assert.Contains(t, damaged.Problem, "docs/guides/TROUBLESHOOTING.md")
 
 	warnings := noteTrouble(&disputed, persistence.Trouble{Kind: persistence.DataDisputed, Text: "at revision 7"})
 	require.Len(t, warnings, 1)

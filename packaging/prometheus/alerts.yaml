@@ -242,7 +242,7 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: 'the disk of {{ $labels.instance }} hangs'
-          description: 'It is not ready and changes nothing; in a cluster the others have its nodes. Check the disk and the log of the kernel. The conductor returns by itself when the disk does: docs/reference/DATA-FOLDER.md.'
+          description: 'It is not ready and changes nothing; in a cluster the others have its nodes. Check the disk and the log of the kernel. The conductor returns by itself when the disk does: docs/guides/TROUBLESHOOTING.md.'
       - alert: FerriteDoubt
         expr: 'max by (job) (conductor_doubt) == 1'
         for: 0m
@@ -291,21 +291,21 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: '{{ $labels.instance }} has repaired damaged data'
-          description: 'Its log names the file. Check the disk and the log of the kernel: docs/reference/DATA-FOLDER.md.'
+          description: 'Its log names the file. Check the disk and the log of the kernel: docs/guides/TROUBLESHOOTING.md.'
       - alert: FerriteRepairsRepeat
         expr: 'changes((conductor_repair_last_time_seconds > 0)[7d:5m]) > 0'
         for: 0m
         labels: {severity: critical}
         annotations:
           summary: '{{ $labels.instance }} has repaired damaged data more than once in a week'
-          description: 'Its disk, controller or memory is failing. Replace it: docs/reference/DATA-FOLDER.md.'
+          description: 'Its disk, controller or memory is failing. Replace it: docs/guides/TROUBLESHOOTING.md.'
       - alert: FerriteScrubOverdue
         expr: 'time() - (conductor_scrub_last_time_seconds > 0 or process_start_time_seconds) > 2 * conductor_scrub_interval_seconds + 3600'
         for: 0m
         labels: {severity: warning}
         annotations:
           summary: '{{ $labels.instance }} has not read all of its data for two scrub intervals'
-          description: 'Damage may go unnoticed. Read its log, and raise scrub_rate_mb if the data folder is large: docs/reference/DATA-FOLDER.md.'
+          description: 'Damage may go unnoticed. Read its log, and raise scrub_rate_mb if the data folder is large: docs/guides/TROUBLESHOOTING.md.'
       - alert: FerriteNoCommits
         expr: 'conductor_raft_unproven_seconds > 0 and conductor_raft_contact_age_seconds < 2'
         for: 1m

@@ -361,7 +361,7 @@ tests:
           - exp_labels: {severity: critical, instance: c1, kind: hung}
             exp_annotations:
               summary: 'the disk of c1 hangs'
-              description: 'It is not ready and changes nothing; in a cluster the others have its nodes. Check the disk and the log of the kernel. The conductor returns by itself when the disk does: docs/reference/DATA-FOLDER.md.'
+              description: 'It is not ready and changes nothing; in a cluster the others have its nodes. Check the disk and the log of the kernel. The conductor returns by itself when the disk does: docs/guides/TROUBLESHOOTING.md.'
       - {eval_time: 10m, alertname: FerriteCutOff, exp_alerts: []}
       - {eval_time: 10m, alertname: FerriteDataDamaged, exp_alerts: []}
       - eval_time: 13m
@@ -407,7 +407,7 @@ tests:
           - exp_labels: {severity: warning, instance: c1}
             exp_annotations:
               summary: 'c1 has repaired damaged data'
-              description: 'Its log names the file. Check the disk and the log of the kernel: docs/reference/DATA-FOLDER.md.'
+              description: 'Its log names the file. Check the disk and the log of the kernel: docs/guides/TROUBLESHOOTING.md.'
       - {eval_time: 8h, alertname: FerriteDataRepaired, exp_alerts: []}
       - {eval_time: 8h, alertname: FerriteRepairsRepeat, exp_alerts: []}
       - eval_time: 9h30m
@@ -416,7 +416,7 @@ tests:
           - exp_labels: {severity: critical, instance: c1}
             exp_annotations:
               summary: 'c1 has repaired damaged data more than once in a week'
-              description: 'Its disk, controller or memory is failing. Replace it: docs/reference/DATA-FOLDER.md.'
+              description: 'Its disk, controller or memory is failing. Replace it: docs/guides/TROUBLESHOOTING.md.'
       - {eval_time: 2h, alertname: FerriteScrubOverdue, exp_alerts: []}
       - eval_time: 4h
         alertname: FerriteScrubOverdue
@@ -424,18 +424,18 @@ tests:
           - exp_labels: {severity: warning, instance: c2}
             exp_annotations:
               summary: 'c2 has not read all of its data for two scrub intervals'
-              description: 'Damage may go unnoticed. Read its log, and raise scrub_rate_mb if the data folder is large: docs/reference/DATA-FOLDER.md.'
+              description: 'Damage may go unnoticed. Read its log, and raise scrub_rate_mb if the data folder is large: docs/guides/TROUBLESHOOTING.md.'
       - eval_time: 6h
         alertname: FerriteScrubOverdue
         exp_alerts:
           - exp_labels: {severity: warning, instance: c2}
             exp_annotations:
               summary: 'c2 has not read all of its data for two scrub intervals'
-              description: 'Damage may go unnoticed. Read its log, and raise scrub_rate_mb if the data folder is large: docs/reference/DATA-FOLDER.md.'
+              description: 'Damage may go unnoticed. Read its log, and raise scrub_rate_mb if the data folder is large: docs/guides/TROUBLESHOOTING.md.'
           - exp_labels: {severity: warning, instance: c3}
             exp_annotations:
               summary: 'c3 has not read all of its data for two scrub intervals'
-              description: 'Damage may go unnoticed. Read its log, and raise scrub_rate_mb if the data folder is large: docs/reference/DATA-FOLDER.md.'
+              description: 'Damage may go unnoticed. Read its log, and raise scrub_rate_mb if the data folder is large: docs/guides/TROUBLESHOOTING.md.'
   - interval: 1m
     input_series:
       - {series: 'conductor_teardown_limit_tripped{instance="c1"}', values: '0x4 1x5 0x5'}

@@ -37,7 +37,7 @@ func BeforeRepair(err error) error {
 }
 
 // StartToRepair is the next step for a damaged folder whose conductor has not tried to repair it.
-const StartToRepair = "start its conductor, which repairs the folder or reports why it cannot (docs/reference/DATA-FOLDER.md)"
+const StartToRepair = "start its conductor, which repairs the folder or reports why it cannot (docs/guides/TROUBLESHOOTING.md)"
 
 type unrepaired struct{ damage *Damage }
 

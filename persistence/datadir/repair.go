@@ -85,7 +85,7 @@ func (d Folder) CheckSound() error {
 	if r == nil {
 		return err
 	}
-	return fmt.Errorf("the repair of %s has not ended (%s): start its conductor, which goes on with it; if that cannot succeed, see docs/reference/DATA-FOLDER.md", d, r.Found)
+	return fmt.Errorf("the repair of %s has not ended (%s): start its conductor, which goes on with it; if that cannot succeed, see docs/guides/TROUBLESHOOTING.md", d, r.Found)
 }
 
 // CheckLogKept is CheckSound, but accepts a folder whose state is being rebuilt from its own log. That repair ends only once there is a

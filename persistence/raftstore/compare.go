@@ -204,7 +204,7 @@ func (r *repairs) obey(to ruling) {
 	case verdict.Disputed:
 		text := fmt.Sprintf("its data at revision %d has digest %v, which no majority confirms, and it cannot safely be repaired now", to.Check, m.Found.Digest)
 		if r.note(disputed, text) {
-			r.s.log.Error("the data of the conductors differs", "found", text, "do", "see docs/reference/DATA-FOLDER.md")
+			r.s.log.Error("the data of the conductors differs", "found", text, "do", "see docs/guides/TROUBLESHOOTING.md")
 		}
 	case verdict.Replace:
 		r.restartSoon(datadir.Peers, datadir.Damaged(r.s.cfg.Dir, "its data at revision %d differs from that of the majority", to.Check))

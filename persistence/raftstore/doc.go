@@ -22,6 +22,19 @@
 // The folder is kept within a multiple of its live data (compact.go). A member whose disk is full leaves the log until there is room
 // (fulldisk.go).
 //
+// # Repairs
+//
+// The repair depends on what is damaged:
+//
+//   - For a file of the log or the snapshot, the member writes a new snapshot of its state, and deletes the file. It keeps running.
+//   - A small file, such as member.id or CURRENT, is written anew from memory.
+//   - For the state, the member restarts, and rebuilds it from its own snapshot and log. It keeps its vote.
+//   - If a start finds the log or the snapshot damaged, or the state is damaged too, the member takes a copy from the others, and joins under a
+//     new id. A single member stops.
+//
+// The file DAMAGED lets a repair go on after a crash. The old data waits in damaged/ until the new copy has caught up and matches its digest.
+// A member whose state does not match its digest makes no backup or snapshot.
+//
 // # Concurrency
 //
 // All methods may be called from any goroutine. One goroutine applies the log.

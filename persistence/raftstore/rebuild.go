@@ -132,7 +132,7 @@ func (r *rebuild) setAside() error {
 	case r.plan.SetAside:
 		return nil
 	case r.plan.Attempts >= mostAttempts:
-		return fmt.Errorf("the data folder %s was damaged again during each of %d repairs (%s): replace its disk, then see docs/reference/DATA-FOLDER.md", r.cfg.Dir, r.plan.Attempts, r.plan.Found)
+		return fmt.Errorf("the data folder %s was damaged again during each of %d repairs (%s): replace its disk, then see docs/guides/TROUBLESHOOTING.md", r.cfg.Dir, r.plan.Attempts, r.plan.Found)
 	case r.plan.From == datadir.Peers:
 		if err := r.awaitPeers(); err != nil {
 			return err
@@ -210,7 +210,7 @@ func (s *Store) missingForCopy() string {
 		return ""
 	}
 	return "for the other conductors to have a leader without this one: start them if they are stopped; if most voters are lost or damaged, " +
-		`run "ferrite cluster recover" on a sound one, or else restore the newest backup (docs/reference/DATA-FOLDER.md)`
+		`run "ferrite cluster recover" on a sound one, or else restore the newest backup (docs/guides/TROUBLESHOOTING.md)`
 }
 
 // confirmsLeading reports whether a member leads the log, and a majority has just confirmed that (R1).

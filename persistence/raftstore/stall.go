@@ -109,7 +109,7 @@ func (s *Store) noteHang(h *stall.Hang) {
 	switch {
 	case was == nil:
 		s.log.Error("the disk hangs: this conductor is not ready and changes nothing until the disk answers", "dir", s.cfg.Dir, "cause", h.String(),
-			"do", "check the disk and the kernel's log; see docs/reference/DATA-FOLDER.md")
+			"do", "check the disk and the kernel's log; see docs/guides/TROUBLESHOOTING.md")
 	case h == nil:
 		s.log.Info("the disk answers again", "dir", s.cfg.Dir, "after", time.Since(was.Since).Round(time.Second))
 	}

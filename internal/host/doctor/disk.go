@@ -34,7 +34,7 @@ func inTime(dir string, limit time.Duration, check func() []Finding) []Finding {
 	case found := <-done:
 		return found
 	case <-time.After(limit):
-		return []Finding{folder.Fail("disk", fmt.Sprintf("the disk of %s has not answered for %s", dir, limit), "a disk that answers", "check the disk and the kernel's log (docs/reference/DATA-FOLDER.md)")}
+		return []Finding{folder.Fail("disk", fmt.Sprintf("the disk of %s has not answered for %s", dir, limit), "a disk that answers", "check the disk and the kernel's log (docs/guides/TROUBLESHOOTING.md)")}
 	}
 }
 

@@ -28,6 +28,6 @@ func (e *examination) newerFolder() bool {
 func (e *examination) unfinishedRepair() {
 	if r, _ := datadir.Folder(e.cfg.DataDir).Repair(); r != nil { // the check of the folder reports one that cannot be read
 		e.add(areaFolder.Fail("repair", "a repair has not ended: "+r.Found, "sound data",
-			"delete nothing in the folder; the conductor's log says what the repair needs (docs/reference/DATA-FOLDER.md)"))
+			"delete nothing in the folder; the conductor's log says what the repair needs (docs/guides/TROUBLESHOOTING.md)"))
 	}
 }

@@ -78,9 +78,9 @@ func (e *examination) upkeep(name string) doctor.Finding {
 	switch repairs := m.Count("conductor_repairs_total"); {
 	case repairs > 0:
 		found := fmt.Sprintf("%s has repaired its data %s ago (repairs since its start: %d)", name, ago("conductor_repair_last_time_seconds"), repairs)
-		return areaConductor.Warn(checkUpkeep, found, "no damage", "check its disk and the kernel's log, and replace the disk if this repeats (docs/reference/DATA-FOLDER.md)")
+		return areaConductor.Warn(checkUpkeep, found, "no damage", "check its disk and the kernel's log, and replace the disk if this repeats (docs/guides/TROUBLESHOOTING.md)")
 	case unread > 2*interval+time.Hour:
-		return areaConductor.Warn(checkUpkeep, "on "+name+" "+scrubbed, "a complete scrub every "+interval.String(), "read its log, and raise scrub_rate_mb if the folder is large (docs/reference/DATA-FOLDER.md)")
+		return areaConductor.Warn(checkUpkeep, "on "+name+" "+scrubbed, "a complete scrub every "+interval.String(), "read its log, and raise scrub_rate_mb if the folder is large (docs/guides/TROUBLESHOOTING.md)")
 	}
 	return areaConductor.OK(checkUpkeep, "%s has needed no repair; %s", name, scrubbed)
 }
