@@ -97,6 +97,7 @@ golden: ## rewrite the documents that are made from tables; read the diff
 	$(GO) test ./internal/config ./internal/errcode ./persistence/fact ./node/rules ./node/gate ./httpapi/policy ./node/inventory/wire -update
 	$(GO) test ./httpapi -run EndpointsPage -update
 	$(GO) test ./cmd/ferrite -run CommandsPage -update
+	$(GO) test ./test/repository -run AlertsPage -update
 
 .PHONY: recordings
 recordings: ## record the simulated BMCs again, after a change to what the drivers read; read the diff

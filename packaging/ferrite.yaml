@@ -1,5 +1,5 @@
 # Settings of "ferrite serve"; "ferrite config show --effective" lists all, "ferrite config check --config FILE" checks this.
-# "systemctl reload ferrite" applies most changes; docs/reference/RUNNING.md and docs/reference/config.md list those that need a restart.
+# "systemctl reload ferrite" applies most changes; docs/guides/MONITORING.md and docs/reference/config.md list those that need a restart.
 
 # The API listens on loopback only. Set up users and TLS to open it:
 #api_listen: 0.0.0.0:6385

@@ -87,17 +87,3 @@ func TestDocumentedCommandsExist(t *testing.T) {
 	}
 	assert.Greater(t, checked, 300, "the patterns no longer find the commands")
 }
-
-func TestEveryAlertIsDocumented(t *testing.T) {
-	rules, err := os.ReadFile("../../packaging/prometheus/alerts.yaml")
-	require.NoError(t, err)
-	page, err := os.ReadFile("../../docs/guides/MONITORING.md")
-	require.NoError(t, err)
-	alerts := regexp.MustCompile(`(?s)alert: (\w+).*?severity: (\w+)`).FindAllStringSubmatch(string(rules), -1)
-	require.NotEmpty(t, alerts)
-	for _, m := range alerts {
-		if row := "| " + m[1] + " | " + m[2] + " |"; !strings.Contains(string(page), row) {
-			t.Errorf("docs/guides/MONITORING.md has no row %q", row)
-		}
-	}
-}

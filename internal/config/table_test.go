@@ -172,7 +172,7 @@ func ironics() string {
 func page() string {
 	var b strings.Builder
 	b.WriteString(intro)
-	b.WriteString("\n## With effect\n\nThe SIGHUP column shows when a reloaded value takes effect\n([RUNNING.md](RUNNING.md#what-may-change-without-a-restart)); if it is empty, the setting needs a restart.\n\n| key | kind | default | limits | SIGHUP | meaning |\n|---|---|---|---|---|---|\n")
+	b.WriteString("\n## With effect\n\nThe SIGHUP column shows when a reloaded value takes effect\n([MONITORING.md](../guides/MONITORING.md#what-may-change-without-a-restart)); if it is empty, the setting needs a restart.\n\n| key | kind | default | limits | SIGHUP | meaning |\n|---|---|---|---|---|---|\n")
 	for _, o := range Options {
 		if o.Note == "" && !isInEveryAccount(o) && !interfaceKey.MatchString(o.Key) {
 			settingRow(&b, o.Key, o)

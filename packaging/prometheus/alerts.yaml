@@ -1,4 +1,4 @@
-# Alert rules for Prometheus. What each means and what to do: docs/guides/MONITORING.md. Checked by "make alerts".
+# Alert rules for Prometheus. "make alerts" checks them, and "make golden" lists them in docs/reference/alerts.md.
 # The scrape job may have any name; each cluster needs one of its own, because cluster-wide alerts aggregate by job.
 groups:
   - name: ferrite
@@ -9,7 +9,7 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: '{{ $labels.instance }} does not answer'
-          description: 'A lone conductor: nothing is commanded, no power is read, and what was under way goes on after the start. One of several: the others have its nodes. Look at `systemctl status ferrite` and its log.'
+          description: 'In a cluster, the others have its nodes. A single conductor switches and reads no machine until it is back, and then continues its work. Check `systemctl status ferrite` and its log.'
       - alert: FerriteDiskLow
         expr: 'conductor_disk_low == 1'
         for: 0m
@@ -23,7 +23,7 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: 'the disk of {{ $labels.instance }} will be full within a day'
-          description: 'Look at what grows: the outbox while NATS is away (outbox_max_mb), or something else on the same disk.'
+          description: 'Find what grows on that disk, such as the notifications that wait while NATS is down (outbox_max_mb).'
       - alert: FerriteNotificationsStuck
         expr: 'conductor_notify_up == 0 and conductor_notify_publisher == 1'
         for: 5m
@@ -44,7 +44,7 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: 'notifications were lost'
-          description: 'The outbox was full (NATS or RabbitMQ away for too long), or a message is too big for one of them. Consumers must read the nodes again.'
+          description: 'Too many were waiting for NATS or RabbitMQ, or one was larger than the max_payload of NATS or the max_message_size of RabbitMQ. Programs that follow them must read the nodes again.'
       - alert: FerriteNovaDropped
         expr: 'increase(conductor_nova_dropped_total[15m]) > 0'
         for: 0m
@@ -65,7 +65,7 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: '{{ $value }} BMC subnets are down'
-          description: 'It is the network: a switch, a route, a firewall. Power states there are frozen, no node goes to maintenance; the log names the subnet.'
+          description: 'Check the switches, routes and firewalls on the way to the subnet that the log names. The subnet "names" means DNS. Meanwhile its power states are frozen, and for an hour none of its nodes enters maintenance.'
       - alert: FerriteBMCsGivenUp
         expr: 'conductor_bmc_breaker{state="open"} > 0'
         for: 15m
@@ -79,14 +79,14 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: '{{ $value }} nodes share a BMC with another node'
-          description: 'A command for one drives the other too, and the power sync leaves such machines as they are. `last_error` of each names the other: correct driver_info, or delete the node that is one too many.'
+          description: 'Two nodes describe one machine, so the power sync switches it for neither. `baremetal node validate` names the other node. Correct or delete one of them.'
       - alert: FerriteLoginsRefused
         expr: 'increase(conductor_bmc_logins_refused_total[30m]) > 5'
         for: 0m
         labels: {severity: warning}
         annotations:
           summary: 'BMCs refuse the login of {{ $labels.instance }}'
-          description: 'Wrong user or password in driver_info, or a locked account. Each such BMC is left alone for 5 minutes.'
+          description: 'Correct the login of the node, or unlock the account. Ferrite tries again only rarely, but also at each of your commands: docs/reference/BMCS.md.'
       - alert: FerriteMachinesBroken
         expr: 'max by (job) (conductor_nodes_unacknowledged{severity="critical"}) > 0'
         for: 2m
@@ -107,14 +107,14 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: 'sensors of {{ $labels.node_name }} are critical'
-          description: '`ferrite node show` names them as sensor_health_sensors, `ferrite node sensors --alarms` reads them now. Wants /metrics/sensors to be scraped and sensor_data.send_sensor_data.'
+          description: '`ferrite node sensors NODE --alarms` reads them now. This alert needs sensor_data.send_sensor_data, and a Prometheus job for /metrics/sensors.'
       - alert: FerritePowerStale
         expr: 'histogram_quantile(0.99, conductor_power_age_seconds_bucket) > 300'
         for: 15m
         labels: {severity: warning}
         annotations:
           summary: 'power states on {{ $labels.instance }} are minutes old'
-          description: 'The sweep does not keep up, or many BMCs fail. If FerriteRatesTooLow names no setting, compare conductor_bmc_request_seconds and the CPU.'
+          description: 'If a limit is the cause, FerriteRatesTooLow names it. Otherwise the CPU is overloaded, or many BMCs fail, which conductor_bmc_request_seconds shows.'
       - alert: FerriteRatesTooLow
         expr: 'max by (job, setting) (conductor_bmc_rate_short) > 0'
         for: 10m
@@ -128,7 +128,7 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: '{{ $labels.instance }} refuses requests: its queue is full'
-          description: 'Clients ask for more than the disk can commit. Look at what they do, then at max_waiting_requests and the disk''s latency.'
+          description: 'Clients write faster than the disk can store. Check the clients first, and then max_waiting_requests and the latency of the disk.'
       - alert: FerriteBacklog
         expr: 'conductor_backlog_seconds > 5'
         for: 2m
@@ -156,28 +156,28 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: 'Ferrite''s own rules failed on a node'
-          description: 'A bug: the node is out of service, all others go on. Keep the log, report it; `ferrite node release NODE --allow unknown-state` puts the node back.'
+          description: 'A bug has taken one node out of service. Report it with the log. `ferrite node release NODE --allow unknown-state` returns the node to service.'
       - alert: FerriteEngineFailed
         expr: 'increase(conductor_bmc_engine_failures_total[1h]) > 0'
         for: 0m
         labels: {severity: warning}
         annotations:
           summary: 'Ferrite''s IPMI engine failed on a BMC'
-          description: 'A bug: that BMC is left alone for a while. Keep the log and report it.'
+          description: 'A bug has paused the work with one BMC for a while. Report it with the log.'
       - alert: FerriteNoQuorum
         expr: 'sum by (job) (conductor_raft_leader) == 0'
         for: 1m
         labels: {severity: critical}
         annotations:
           summary: 'the cluster has no leader'
-          description: 'Fewer than the majority of the voters are there, or reach each other: changes are refused, nothing is taken over. `ferrite cluster members` names who is missing: start them or fix the network, and the cluster resumes. Lost for good: docs/guides/CLUSTER.md.'
+          description: 'Too few voters reach each other, so changes are refused. `ferrite cluster members` names the missing ones. Start them, or repair the network. If they are lost for good, see docs/guides/CLUSTER.md.'
       - alert: FerriteMemberMissing
         expr: 'max by (job) (conductor_raft_members) - min by (job) (conductor_members) > 0'
         for: 2m
         labels: {severity: warning}
         annotations:
           summary: '{{ $value }} conductors are missing'
-          description: 'Their nodes are with the others; one more loss may be one too many. `ferrite cluster members` says who is missing and what may still be lost. Start them, or replace and evict them.'
+          description: 'The others have their nodes. Start or replace them before another is lost. `ferrite cluster members` names them, and says how many more losses the cluster survives.'
       - alert: FerriteLogBlocked
         expr: 'conductor_log_delay_seconds > 10 or increase(conductor_log_dropped_total[15m]) > 0'
         for: 0m
@@ -205,7 +205,7 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: '{{ $labels.instance }} has lost BMCs that other conductors reach'
-          description: '`ferrite cluster members` names the subnets, and says whether its nodes have moved. Check the link, routes and firewall of that host.'
+          description: '`ferrite cluster members` names the subnets, and says whether its nodes have moved. Check the link, routes, firewall and trust store of that host.'
       - alert: FerriteCutOff
         expr: 'conductor_raft_contact_age_seconds > 5 unless on (job, instance) conductor_disk_trouble{kind="hung"} == 1'
         for: 1m
@@ -233,7 +233,7 @@ groups:
         labels: {severity: info}
         annotations:
           summary: 'a command was stopped because its permit was lost'
-          description: 'A node changed its owner while a command was on its way, or an operation was released by force. Nothing was sent.'
+          description: 'Its node had moved to another conductor, or its operation was released by force. Nothing was sent to the BMC.'
   - name: ferrite-disks
     rules:
       - alert: FerriteDiskHung
@@ -328,7 +328,7 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: 'nodes that are stuck in the state {{ $labels.provision_state }}: {{ $value }}'
-          description: '`ferrite node list --fold` names the nodes in that state, and `ferrite node show NODE` says what one waits for.'
+          description: 'They have been in that state for three hours, or in clean wait for two days. `ferrite node list --fold` names the nodes in that state, and `ferrite node show NODE` says what one waits for.'
       - alert: FerriteManyInMaintenance
         expr: 'max by (job) (sum without (fault) (conductor_nodes_maintenance) > sum without (provision_state) (conductor_nodes) / 10) >= 5'
         for: 1h

@@ -62,7 +62,7 @@ tests:
           - exp_labels: {severity: critical}
             exp_annotations:
               summary: 'the cluster has no leader'
-              description: 'Fewer than the majority of the voters are there, or reach each other: changes are refused, nothing is taken over. `ferrite cluster members` names who is missing: start them or fix the network, and the cluster resumes. Lost for good: docs/guides/CLUSTER.md.'
+              description: 'Too few voters reach each other, so changes are refused. `ferrite cluster members` names the missing ones. Start them, or repair the network. If they are lost for good, see docs/guides/CLUSTER.md.'
       - {eval_time: 4m, alertname: FerriteMemberMissing, exp_alerts: []}
       - eval_time: 8m
         alertname: FerriteMemberMissing
@@ -70,7 +70,7 @@ tests:
           - exp_labels: {severity: warning}
             exp_annotations:
               summary: '1 conductors are missing'
-              description: 'Their nodes are with the others; one more loss may be one too many. `ferrite cluster members` says who is missing and what may still be lost. Start them, or replace and evict them.'
+              description: 'The others have their nodes. Start or replace them before another is lost. `ferrite cluster members` names them, and says how many more losses the cluster survives.'
       - {eval_time: 8m, alertname: FerriteCutOff, exp_alerts: []}
       - eval_time: 11m
         alertname: FerriteCutOff
@@ -94,7 +94,7 @@ tests:
           - exp_labels: {severity: critical, job: rack-a, instance: c1}
             exp_annotations:
               summary: c1 does not answer
-              description: 'A lone conductor: nothing is commanded, no power is read, and what was under way goes on after the start. One of several: the others have its nodes. Look at `systemctl status ferrite` and its log.'
+              description: 'In a cluster, the others have its nodes. A single conductor switches and reads no machine until it is back, and then continues its work. Check `systemctl status ferrite` and its log.'
       - {eval_time: 4m, alertname: FerriteDiskLow, exp_alerts: []}
       - eval_time: 6m
         alertname: FerriteDiskLow
@@ -109,7 +109,7 @@ tests:
           - exp_labels: {severity: critical}
             exp_annotations:
               summary: 1 BMC subnets are down
-              description: 'It is the network: a switch, a route, a firewall. Power states there are frozen, no node goes to maintenance; the log names the subnet.'
+              description: 'Check the switches, routes and firewalls on the way to the subnet that the log names. The subnet "names" means DNS. Meanwhile its power states are frozen, and for an hour none of its nodes enters maintenance.'
       - {eval_time: 12m, alertname: FerriteSubnetDown, exp_alerts: []}
       - {eval_time: 8m, alertname: FerriteAPIFull, exp_alerts: []}
       - eval_time: 18m
@@ -135,7 +135,7 @@ tests:
           - exp_labels: {severity: critical}
             exp_annotations:
               summary: notifications were lost
-              description: The outbox was full (NATS or RabbitMQ away for too long), or a message is too big for one of them. Consumers must read the nodes again.
+              description: Too many were waiting for NATS or RabbitMQ, or one was larger than the max_payload of NATS or the max_message_size of RabbitMQ. Programs that follow them must read the nodes again.
   - interval: 1m # RabbitMQ refuses a message at 10 minutes, and stops at 20
     input_series:
       - {series: 'conductor_rabbitmq_backlog_seconds{instance="c1"}', values: '1x20 60+60x20'}
@@ -156,7 +156,7 @@ tests:
           - exp_labels: {severity: critical}
             exp_annotations:
               summary: 'notifications were lost'
-              description: 'The outbox was full (NATS or RabbitMQ away for too long), or a message is too big for one of them. Consumers must read the nodes again.'
+              description: 'Too many were waiting for NATS or RabbitMQ, or one was larger than the max_payload of NATS or the max_message_size of RabbitMQ. Programs that follow them must read the nodes again.'
   - interval: 1m # what goes wrong at 20 minutes; before that no alarm
     input_series:
       - {series: 'conductor_notify_up{instance="c1"}', values: '1x20 0x60'}
@@ -222,7 +222,7 @@ tests:
           - exp_labels: {severity: warning, instance: c1}
             exp_annotations:
               summary: 'BMCs refuse the login of c1'
-              description: 'Wrong user or password in driver_info, or a locked account. Each such BMC is left alone for 5 minutes.'
+              description: 'Correct the login of the node, or unlock the account. Ferrite tries again only rarely, but also at each of your commands: docs/reference/BMCS.md.'
       - {eval_time: 22m, alertname: FerriteMachinesBroken, exp_alerts: []}
       - eval_time: 24m
         alertname: FerriteMachinesBroken
@@ -238,7 +238,7 @@ tests:
           - exp_labels: {severity: warning, instance: c1, node_name: r01n01}
             exp_annotations:
               summary: 'sensors of r01n01 are critical'
-              description: '`ferrite node show` names them as sensor_health_sensors, `ferrite node sensors --alarms` reads them now. Wants /metrics/sensors to be scraped and sensor_data.send_sensor_data.'
+              description: '`ferrite node sensors NODE --alarms` reads them now. This alert needs sensor_data.send_sensor_data, and a Prometheus job for /metrics/sensors.'
       - {eval_time: 30m, alertname: FerritePowerStale, exp_alerts: []}
       - eval_time: 37m
         alertname: FerritePowerStale
@@ -246,7 +246,7 @@ tests:
           - exp_labels: {severity: warning, instance: c1}
             exp_annotations:
               summary: 'power states on c1 are minutes old'
-              description: 'The sweep does not keep up, or many BMCs fail. If FerriteRatesTooLow names no setting, compare conductor_bmc_request_seconds and the CPU.'
+              description: 'If a limit is the cause, FerriteRatesTooLow names it. Otherwise the CPU is overloaded, or many BMCs fail, which conductor_bmc_request_seconds shows.'
       - {eval_time: 20m, alertname: FerriteShedding, exp_alerts: []}
       - eval_time: 27m
         alertname: FerriteShedding
@@ -254,7 +254,7 @@ tests:
           - exp_labels: {severity: warning, instance: c1}
             exp_annotations:
               summary: 'c1 refuses requests: its queue is full'
-              description: 'Clients ask for more than the disk can commit. Look at what they do, then at max_waiting_requests and the disk''s latency.'
+              description: 'Clients write faster than the disk can store. Check the clients first, and then max_waiting_requests and the latency of the disk.'
       - {eval_time: 20m, alertname: FerriteBacklog, exp_alerts: []}
       - eval_time: 27m
         alertname: FerriteBacklog
@@ -270,7 +270,7 @@ tests:
           - exp_labels: {severity: critical, instance: c1}
             exp_annotations:
               summary: 'Ferrite''s own rules failed on a node'
-              description: 'A bug: the node is out of service, all others go on. Keep the log, report it; `ferrite node release NODE --allow unknown-state` puts the node back.'
+              description: 'A bug has taken one node out of service. Report it with the log. `ferrite node release NODE --allow unknown-state` returns the node to service.'
       - {eval_time: 20m, alertname: FerriteEngineFailed, exp_alerts: []}
       - eval_time: 22m
         alertname: FerriteEngineFailed
@@ -278,7 +278,7 @@ tests:
           - exp_labels: {severity: warning, instance: c1}
             exp_annotations:
               summary: 'Ferrite''s IPMI engine failed on a BMC'
-              description: 'A bug: that BMC is left alone for a while. Keep the log and report it.'
+              description: 'A bug has paused the work with one BMC for a while. Report it with the log.'
       - {eval_time: 20m, alertname: FerriteFenced, exp_alerts: []}
       - eval_time: 22m
         alertname: FerriteFenced
@@ -286,7 +286,7 @@ tests:
           - exp_labels: {severity: info, instance: c1}
             exp_annotations:
               summary: 'a command was stopped because its permit was lost'
-              description: 'A node changed its owner while a command was on its way, or an operation was released by force. Nothing was sent.'
+              description: 'Its node had moved to another conductor, or its operation was released by force. Nothing was sent to the BMC.'
       - {eval_time: 20m, alertname: FerriteDiskFilling, exp_alerts: []}
       - eval_time: 75m
         alertname: FerriteDiskFilling
@@ -294,7 +294,7 @@ tests:
           - exp_labels: {severity: warning, instance: c1}
             exp_annotations:
               summary: 'the disk of c1 will be full within a day'
-              description: 'Look at what grows: the outbox while NATS is away (outbox_max_mb), or something else on the same disk.'
+              description: 'Find what grows on that disk, such as the notifications that wait while NATS is down (outbox_max_mb).'
   - interval: 1m # two clusters: a healthy one must not mask the other's failure
     input_series:
       - {series: 'conductor_raft_leader{job="rack-a",instance="a1"}', values: '1x20'}
@@ -314,7 +314,7 @@ tests:
           - exp_labels: {severity: critical, job: rack-b}
             exp_annotations:
               summary: 'the cluster has no leader'
-              description: 'Fewer than the majority of the voters are there, or reach each other: changes are refused, nothing is taken over. `ferrite cluster members` names who is missing: start them or fix the network, and the cluster resumes. Lost for good: docs/guides/CLUSTER.md.'
+              description: 'Too few voters reach each other, so changes are refused. `ferrite cluster members` names the missing ones. Start them, or repair the network. If they are lost for good, see docs/guides/CLUSTER.md.'
       - {eval_time: 15m, alertname: FerriteMemberMissing, exp_alerts: []}
       - {eval_time: 8m, alertname: FerriteBMCShared, exp_alerts: []}
       - eval_time: 12m
@@ -323,7 +323,7 @@ tests:
           - exp_labels: {severity: warning, job: rack-a}
             exp_annotations:
               summary: '2 nodes share a BMC with another node'
-              description: 'A command for one drives the other too, and the power sync leaves such machines as they are. `last_error` of each names the other: correct driver_info, or delete the node that is one too many.'
+              description: 'Two nodes describe one machine, so the power sync switches it for neither. `baremetal node validate` names the other node. Correct or delete one of them.'
   - interval: 1m
     input_series:
       - {series: 'conductor_certificate_days_left{instance="c1",setting="tls_cert"}', values: '40-1x45'}
@@ -538,7 +538,7 @@ tests:
           - exp_labels: {severity: warning, instance: c1}
             exp_annotations:
               summary: 'c1 has lost BMCs that other conductors reach'
-              description: '`ferrite cluster members` names the subnets, and says whether its nodes have moved. Check the link, routes and firewall of that host.'
+              description: '`ferrite cluster members` names the subnets, and says whether its nodes have moved. Check the link, routes, firewall and trust store of that host.'
   - interval: 1m
     input_series:
       - {series: 'conductor_broken_paths{instance="c1",port="remote_listen"}', values: '0 1 0 1x5'}
@@ -578,7 +578,7 @@ tests:
           - exp_labels: {severity: warning, job: a, provision_state: deploying}
             exp_annotations:
               summary: 'nodes that are stuck in the state deploying: 2'
-              description: '`ferrite node list --fold` names the nodes in that state, and `ferrite node show NODE` says what one waits for.'
+              description: 'They have been in that state for three hours, or in clean wait for two days. `ferrite node list --fold` names the nodes in that state, and `ferrite node show NODE` says what one waits for.'
   - interval: 1m
     input_series:
       - {series: 'conductor_nodes_maintenance{job="a",instance="c1",fault="none"}', values: '3x70 4x70'}
