@@ -22,4 +22,10 @@
 //
 // A program that ends, hangs or prints no answer is restarted. That counts against a device only if it happens again
 // while the program works for others (stalls.go).
+//
+// # Limits
+//
+// Each trial of a hanging device holds up a serial program until its timeout, or for 30 seconds. A program that stays broken fails
+// the operations that need it. An outlet's name is not matched with its number, and a list is split only at commas, and only if its
+// program says so. If a whole host is paused beyond a deadline, a tool that a fence agent has started may run for a moment.
 package plugin

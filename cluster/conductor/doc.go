@@ -28,4 +28,9 @@
 // A test that waits for a timeout, an interval or a simulated machine wraps its body in onFakeClock (fakeclock_test.go). Its conductors
 // and machines then share a network in memory and a fake clock, so the waits take no time and a busy host cannot make a timeout expire. A part
 // that opens a connection needs a listener or a dialer in its Config for that, as Config.ListenTCP is.
+//
+// # Limits
+//
+// A request that waits for a silent BMC delays the exit after SIGTERM by up to graceful_shutdown_timeout. A connection that arrives
+// just as the API's port closes can be reset.
 package conductor

@@ -15,4 +15,9 @@
 // A rebuild fails if it would choose another disk than its plan has shown. If it refuses an unchanged root_disk, as when "smallest" has
 // come to mean a data disk, the system stays on its disk. A destroy leaves a machine alone that somebody has deployed after the apply had
 // reported a failure.
+//
+// # Limits
+//
+// A plan checks an instance on its own machine and up to 16 others. If more match, a new instance's root_disk, mac or bond only
+// causes a warning. The plan of a replacement does not count the machine that it releases if a term like power=off excludes it until then.
 package provider

@@ -18,4 +18,9 @@
 // # Failure
 //
 // After a failed commit, a node is reported once more.
+//
+// # Limits
+//
+// While Nova fails for many instances and gets few other updates, each of those instances can delay the rest of the backlog by two
+// seconds, or by four if Nova hangs. Unanswered requests can delay the others by a few times nova.timeout.
 package novabacklog

@@ -9,6 +9,7 @@
 // Both its owner and its lessee can write a leased node, so the nodes that a project has leased out have a second share.
 // A lessee may fill half of what the other lessees leave of it, and at most the share for the nodes that it leases there.
 // Only what exceeds the second share counts against the owner. A node without an owner counts for its lessee.
+// What a lessee leaves in a node counts for the owner after the lease.
 //
 // # Usage
 //
