@@ -45,6 +45,7 @@ ferrite node delete r07n02 --yes
 ferrite node power on r07n03 --wait
 @run BACKUP.md systemctl stop
 @run BACKUP.md ferrite verify
+ferrite verify ferrite.backup
 @run BACKUP.md ferrite.kept
 says '^next: ferrite serve .*--data-dir trial' ferrite restore ferrite.backup --data-dir trial --cluster-key-file cluster.key
 @run BACKUP.md ferrite restore

@@ -7,6 +7,7 @@ systemctl enable --now ferrite
 baremetal node create --driver fake-hardware --name n1 --driver-info fake_password=x -f value -c uuid
 install -D -m 600 /var/lib/ferrite/cluster.key /srv/keys/cluster.key
 @run UPGRADE.md /tmp/new
+/tmp/new/usr/bin/ferrite version
 @run UPGRADE.md restarts a running service
 says "edited .* $(dpkg-deb --field ferrite_NEW.deb Version)" ferrite cluster members
 @run UPGRADE.md diff /tmp/before
