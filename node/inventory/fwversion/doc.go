@@ -8,7 +8,7 @@
 //
 // # Examples
 //
-// The name and the date in "A42 v2.60 (08/11/2022)" count only if the other version has them too. Dell's 24.40.10.00 equals 24.40.1000.
+// The name and the date in "U30 v2.60 (08/11/2022)" count only if the other version has them too. Dell's 24.40.10.00 equals 24.40.1000.
 // U8E122J is below U8E124A, because both have the same form. 2.14.0-dev cannot be compared with 2.14.0, nor C240M5.4.2.2b with 4.2,
 // because its number begins within the name of a board.
 package fwversion
