@@ -22,7 +22,8 @@ import (
 	"github.com/stretchr/testify/require"
 )
 
-const rehearsalHeading = "\n## Rehearse without hardware\n"
+// ramdiskHeading begins the part of FIRST-RACK.md that needs a real agent.
+const ramdiskHeading = "\n## 5. The ramdisk\n"
 
 var shellBlock = regexp.MustCompile("(?ms)^```sh\n(.*?)^```")
 
@@ -189,7 +190,8 @@ func TestManualAPIFunctionLeavesAConductorThatFallsSilent(t *testing.T) {
 
 func TestManualFirstRack(t *testing.T) {
 	t.Parallel()
-	page, _, _ := strings.Cut(manualPage(t, "docs/guides/FIRST-RACK.md"), rehearsalHeading)
+	page, _, found := strings.Cut(manualPage(t, "docs/guides/FIRST-RACK.md"), ramdiskHeading)
+	require.True(t, found)
 	page += "```sh\nferrite console r07n03 --enable\n```\n"
 	page += "```sh\nexport FERRITE_API_USER=ann FERRITE_API_PASSWORD=secret\nferrite node power on r07n02 --wait\nferrite backup denied || echo ann is no admin\n```"
 	bmcs := newFarm(t, 200)
@@ -207,10 +209,13 @@ func TestManualFirstRack(t *testing.T) {
 
 func TestManualRehearsal(t *testing.T) {
 	t.Parallel()
-	_, page, _ := strings.Cut(manualPage(t, "docs/guides/FIRST-RACK.md"), rehearsalHeading)
-	out := followManual(t, page, nil, "ferrite node enroll", "despite_elections ferrite node enroll", "ferrite backup", "despite_elections ferrite backup",
+	_, commands, found := strings.Cut(manualPage(t, "test/manual/testdata/scenarios/rehearsal.sh"), "\ncd /shared\n")
+	require.True(t, found)
+	out := followManual(t, "```sh\n"+commands+"```\n", nil,
+		"ferrite node enroll", "despite_elections ferrite node enroll", "ferrite backup", "despite_elections ferrite backup",
 		"ferrite node power on 'r01", "despite_elections ferrite node power on 'r01",
 		" --tls-cert-lifetime 1m", "", "until grep 'certificate renewed'", "until true", // package manual waits for the renewal
+		"ferrite cluster members >members 2>&1\nfails grep 'renew it' members c3.log\n", "",
 		"127.0.0.", privateSubnet(t), "6230", fmt.Sprint(freePort(t, "udp")))
 	assert.Contains(t, out, "restored 200 nodes")
 	assert.Regexp(t, `on, manageable +41 +r01n\[01-40\],r05n40\n`, out)

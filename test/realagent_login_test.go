@@ -20,7 +20,7 @@ import (
 	"ferrite/internal/testkit/testwait"
 )
 
-// firstRack is the host that FIRST-LOGIN.md begins with, inside the current folder.
+// firstRack is the host after step 1 of FIRST-RACK.md, inside the current folder.
 const firstRack = `
 ip link set lo up; ip tuntap add guest mode tap; ip link set guest up; ip address add 10.0.0.1/24 dev guest
 ferrite cluster init --hosts 10.0.0.1 --max-teardowns-per-hour 10
@@ -34,7 +34,7 @@ ssh-keygen -q -t ed25519 -N '' -f .ssh/id_ed25519
 // pageStep matches the CSV file, or a block of commands and the service that it restarts.
 var pageStep = regexp.MustCompile("(?s)```(sh|csv)\n(.*?)(?:systemctl restart (\\w+)\n(.*?))?```")
 
-// TestRealAgentFromACSVFileToAnSSHLogin runs the blocks of docs/guides/FIRST-LOGIN.md. The installed system has no DHCP client, so its address,
+// TestRealAgentFromACSVFileToAnSSHLogin runs steps 2 and 5 to 9 of docs/guides/FIRST-RACK.md. The installed system has no DHCP client, so its address,
 // name and key can only come from the config drive, through the real cloud-init.
 func TestRealAgentFromACSVFileToAnSSHLogin(t *testing.T) {
 	t.Parallel()
@@ -57,13 +57,15 @@ func TestRealAgentFromACSVFileToAnSSHLogin(t *testing.T) {
 	machine := newEmulated(t, fleet, true)
 	require.NoError(t, os.WriteFile(filepath.Join(dir, "pw"), []byte(fleet.Config().Password), 0o600))
 
-	text, err := os.ReadFile("../docs/guides/FIRST-LOGIN.md")
-	require.NoError(t, err)
+	// The conductor starts only once here, in step 5, so the enrollment comes after that.
+	sections := strings.Split(manualPage(t, "docs/guides/FIRST-RACK.md"), "\n## ")
+	require.Len(t, sections, 10)
+	text := sections[5] + sections[2] + strings.Join(sections[6:], "")
 	page := strings.NewReplacer(
 		"sudo apt", "# apt", "sudo ", "", "/etc/", dir+"/etc/", "~/", dir+"/", "$ipa.kernel", files+"/kernel", "$ipa.initramfs", files+"/ramdisk",
 		"10.1.7.1", fleet.Addr(0).Addr().String(), "--bmc-user", fmt.Sprint("--bmc-port ", fleet.Addr(0).Port(), " --bmc-user"),
 		"52:54:00:07:00:01", machine.mac, "S4EV123", "disk1",
-	).Replace(regexp.MustCompile(`https://\S+\.qcow2`).ReplaceAllString(string(text), files+"/server.qcow2"))
+	).Replace(regexp.MustCompile(`https://\S+\.qcow2`).ReplaceAllString(text, files+"/server.qcow2"))
 	services := map[string][]string{
 		"ferrite": {binary, "serve", "--config", dir + "/etc/ferrite/ferrite.yaml"},
 		"dnsmasq": {"dnsmasq", "--no-daemon", "--leasefile-ro", "--conf-file=/dev/null", "--conf-dir=" + dir + "/etc/dnsmasq.d"},

@@ -39,7 +39,7 @@ func TestWithoutARamdiskNoStateClaimsWhatWasNotDone(t *testing.T) { // F5
 		r.want(200, "GET", "nodes/"+name, "", `"deploy_interface":"direct"`, `"network_interface":"noop"`)
 		refuses := func(target string) {
 			t.Helper()
-			r.want(400, "PUT", "nodes/"+name+"/states/provision", `{"target":"`+target+`"}`, "deploy_ramdisk", "FIRST-LOGIN.md")
+			r.want(400, "PUT", "nodes/"+name+"/states/provision", `{"target":"`+target+`"}`, "deploy_ramdisk", "FIRST-RACK.md")
 			r.planOf(name, target, `"refused":1`, `"running":0`, `"losses":[]`, "deploy_ramdisk")
 		}
 

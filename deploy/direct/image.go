@@ -24,7 +24,7 @@ func (r *runner) ValidateRamdisk(n *node.Node) error {
 	if r.cfg.agentISO(n, false) != "" || len(r.cfg.ByArch.Kernels) > 0 { // see checkChoice
 		return nil
 	}
-	const where = "in driver_info or in the conductors' settings (see the ramdisk in docs/guides/FIRST-LOGIN.md)"
+	const where = "in driver_info or in the conductors' settings (see the ramdisk in docs/guides/FIRST-RACK.md)"
 	switch kernel, ramdisk := r.cfg.AgentFiles(n, false); {
 	case kernel == "" && ramdisk == "":
 		return errors.New("no agent can be booted: deploy_kernel and deploy_ramdisk are missing, " + where)

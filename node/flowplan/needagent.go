@@ -23,7 +23,7 @@ func (p *planner) expectsAgent() bool {
 func (p *planner) checkStandIn(w wording) {
 	if p.policy.HasUnchosenDeploy(p.n) {
 		p.report(ProblemStandIn, "deploy", w, `its deploy interface "fake" writes and erases nothing, and only stood in for a missing ramdisk. `+
-			`Name one (docs/guides/FIRST-LOGIN.md), and run "ferrite node set NODE deploy_interface=direct". To leave the disks alone, set it to "fake" again`)
+			`Name one (docs/guides/FIRST-RACK.md), and run "ferrite node set NODE deploy_interface=direct". To leave the disks alone, set it to "fake" again`)
 	}
 }
 

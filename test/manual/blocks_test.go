@@ -127,10 +127,10 @@ func (m *manual) notRun() (blocks []string) {
 func TestEveryCommandBlockIsRun(t *testing.T) {
 	t.Parallel()
 	m := readManual(t)
-	// Package test runs the sh blocks of these pages, the last with "make agent".
+	// Package test runs the sh blocks of these pages, the second half of the last with "make agent".
 	for _, page := range []string{
 		"README.md", "docs/guides/DEMO.md", "docs/guides/LIFE.md", "docs/guides/REPAIRS.md",
-		"docs/guides/AUTOMATE.md", "docs/guides/FIRST-LOGIN.md",
+		"docs/guides/AUTOMATE.md", "docs/guides/FIRST-RACK.md",
 	} {
 		text, _, _ := strings.Cut(readFile(t, source+"/"+page), "\n## Test without hardware\n") // the rest of DEMO.md needs scenarios
 		for _, block := range regexp.MustCompile("(?ms)^```sh\n.*?^```").FindAllString(text, -1) {

@@ -1,6 +1,6 @@
 # One host from the package to its first backup, then a restore and the removal.
 cp /source/dist/ferrite_*.deb .
-@run FIRST-RACK.md apt install
+@run FIRST-RACK.md cluster init
 says '^750 root ferrite$' stat -c '%a %U %G' /etc/ferrite
 says '^700 ferrite$' stat -c '%a %U' /var/lib/ferrite
 systemd-analyze verify --man=no /usr/lib/systemd/system/ferrite*
