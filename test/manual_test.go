@@ -113,14 +113,13 @@ func TestManualReadmeAndTour(t *testing.T) {
 		bringBack     = "ferrite node maintenance off r07n01 --reason 'fan 3, ticket 4711'"
 		checkRepaired = "ferrite node show r07n01 -o json | tr -d ' \\n'\nferrite node rebuild r07n01 --wait"
 	)
-	out := followManual(t, pages,
-		map[string]string{"go.mod": "module mine\ngo 1.26.0\n", "mine.go": "package mine\nimport _ \"ferrite/client\"\n"},
+	out := followManual(t, pages, nil,
 		"make run", start, "127.0.0.1:6385", api, "127.0.0.1:6231", control, "6230", bmcPort, "http://127.0.0.1:6386/images", "${IMAGE%/*}",
 		protect, protect+"\n"+tryUndeploy, replaceCard, giveAddress+"\n"+replaceCard, bringBack, bringBack+"\n"+checkRepaired,
 		secondBoard, useFirstBoard+"\n"+secondBoard)
 	for _, want := range []string{
 		"power on: r[01-02]n[01-20]", "power on: spare", "active: r07n[05-08]", "rebooted: r07n[01-08]", "ssh 192.0.2.9", "G800", "applied: r05n19",
-		"active: r11n[01-03]", "active: r08n02", "available: r08n02",
+		"active: r08n[06-08]", "\nactive\n", "active: r11n[01-03]", "active: r08n02", "available: r08n02",
 		"power off: r07n01", "accepted: r07n01", `r07n01: mac: "52:54:7f:01:00:79" -> "52:54:00:07:01:01"`, "power on: r07n01",
 		"r07n01 is protected", "the undeploy was refused", "active: r07n01",
 		"spared   /dev/sdb", "active: r07n11", "active: r07n02", "manageable: r07n[01-20]", "deleted: r07n[01-20]", "the rack is gone",
