@@ -64,15 +64,15 @@ func Kept(dir, bench string, bmcs int, set string) error {
 	return err
 }
 
-// keptFiles are the JSON files of a bench, size and set, the oldest first. Reports saved with a beside label are excluded.
+// keptFiles are the JSON files of a bench, size and set. Reports saved with a beside label are excluded.
 func keptFiles(dir, bench string, bmcs int, set string) ([]string, error) {
 	entries, err := os.ReadDir(dir)
 	if err != nil {
 		return nil, fmt.Errorf("folder of kept results: %w", err)
 	}
-	tail, pattern := "", "([a-z]+|[a-z-]+-[0-9]+)"
+	tail, pattern := "*", "([a-z]+|[a-z-]+-[0-9]+)"
 	if bench != "" {
-		tail, pattern = "-"+bench, regexp.QuoteMeta(bench)
+		tail, pattern = bench, regexp.QuoteMeta(bench)
 		switch {
 		case bmcs == AnySize:
 			pattern, tail = pattern+"(-[0-9]+)?", tail+"*"
@@ -83,15 +83,15 @@ func keptFiles(dir, bench string, bmcs int, set string) ([]string, error) {
 	if set != "" {
 		pattern, tail = pattern+"-"+regexp.QuoteMeta(set), tail+"-"+set
 	}
-	is := regexp.MustCompile(`^[0-9]{4}-[0-9]{2}-[0-9]{2}-` + pattern + `\.json$`)
+	is := regexp.MustCompile(`^` + pattern + `\.json$`)
 	var out []string
-	for _, e := range entries { // sorted by name
+	for _, e := range entries {
 		if is.MatchString(e.Name()) {
 			out = append(out, filepath.Join(dir, e.Name()))
 		}
 	}
 	if len(out) == 0 {
-		return nil, fmt.Errorf("%w *%s.json in %s to compare with: make one with --out %s, without --compare", ErrNothingKept, tail, dir, dir)
+		return nil, fmt.Errorf("%w %s.json in %s to compare with: make one with --out %s, without --compare", ErrNothingKept, tail, dir, dir)
 	}
 	return out, nil
 }

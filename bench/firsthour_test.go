@@ -13,12 +13,12 @@ import (
 
 func TestAFirstHourAloneIsABaseline(t *testing.T) {
 	dir := t.TempDir()
-	for _, name := range []string{"2026-01-02-first-hour-5-worse.json", "2026-01-02-commit-worse.json"} {
+	for _, name := range []string{"first-hour-5-worse.json", "commit-worse.json"} {
 		require.NoError(t, os.WriteFile(filepath.Join(dir, name), nil, 0o600))
 	}
 	require.ErrorIs(t, Kept(dir, "", 0, ""), ErrNothingKept)
 
-	require.NoError(t, os.WriteFile(filepath.Join(dir, "2026-01-02-first-hour-5.json"), nil, 0o600))
+	require.NoError(t, os.WriteFile(filepath.Join(dir, "first-hour-5.json"), nil, 0o600))
 	require.NoError(t, Kept(dir, "", 0, ""))
 }
 

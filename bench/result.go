@@ -229,9 +229,9 @@ func (r *Report) sum() {
 // Quick is the Set of short runs, which show that a bench works and little else.
 const Quick = "quick"
 
-// base is a report's file name without its extension: the day, the bench, the number of BMCs if it has one, and its set.
+// base is a report's file name without its extension: the bench, the number of BMCs if it has one, and its set.
 func (r *Report) base() string {
-	name := r.Date[:10] + "-" + r.Bench
+	name := r.Bench
 	if r.BMCs > 0 {
 		name += fmt.Sprintf("-%d", r.BMCs)
 	}

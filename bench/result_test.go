@@ -180,8 +180,8 @@ func TestRegressionIsByRatio(t *testing.T) {
 	if _, err := report("2026-01-03", []float64{1}, []float64{2}).Compare(dir); !errors.Is(err, ErrNothingKept) {
 		t.Errorf("nothing kept: %v", err)
 	}
-	for day, ours := range map[string]float64{"2026-01-01": 9, "2026-01-02": 1} { // the last one counts
-		if _, err := report(day, []float64{ours, ours, ours}, []float64{2, 2, 2}).Save(dir, ""); err != nil {
+	for _, ours := range []float64{9, 1} { // the last one counts
+		if _, err := report("2026-01-02", []float64{ours, ours, ours}, []float64{2, 2, 2}).Save(dir, ""); err != nil {
 			t.Fatal(err)
 		}
 	}
@@ -198,7 +198,7 @@ func TestRegressionIsByRatio(t *testing.T) {
 	} {
 		to, err := report("2026-01-03", x.ours, x.theirs).Compare(dir)
 		all := to.Verdicts
-		if err != nil || !strings.Contains(to.Kept, "2026-01-02") || len(all) != 3 || len(to.Missing) != 0 {
+		if err != nil || !strings.HasSuffix(to.Kept, "/sync-10.json") || len(all) != 3 || len(to.Missing) != 0 {
 			t.Fatalf("%s: %+v %v", x.name, to, err)
 		}
 		bad, _ := to.Failed()
@@ -270,7 +270,7 @@ func TestEveryBenchLeavesAChart(t *testing.T) {
 	if err != nil || len(kept) < 5 {
 		t.Fatalf("%d kept results, %v", len(kept), err)
 	}
-	sweeps, err := filepath.Glob("results/*-sync-1000.json")
+	sweeps, err := filepath.Glob("results/sync-1000.json")
 	if err != nil || len(sweeps) == 0 {
 		t.Fatalf("no kept result of a sweep of 1,000 BMCs: %v", err)
 	}

@@ -80,14 +80,14 @@ func DefaultPlan() Plan {
 	return Plan{Nodes: 1_000_000, Cell: 50_000, Conductors: 3, Memory: 16e9, Shakes: ipmi.Defaults().Handshakes, Rate: ipmi.Defaults().Rate, Load: 0.5}
 }
 
-// Measured reads the costs from the newest kept results of a folder.
+// Measured reads the costs from the largest kept results of a folder.
 func Measured(dir string) (Costs, error) {
 	c := Costs{Cores: 2}
 	load := func(what string) *Report {
 		names, _ := keptFiles(dir, what, AnySize, "") // without a result the costs are assumed
 		var best *Report
 		for _, name := range names {
-			if r, err := Load(name); err == nil && (best == nil || r.BMCs > best.BMCs || r.BMCs == best.BMCs && r.Date > best.Date) {
+			if r, err := Load(name); err == nil && (best == nil || r.BMCs > best.BMCs) {
 				best = r
 			}
 		}

@@ -76,7 +76,7 @@ func (c Comparison) Markdown() string {
 	return b.String()
 }
 
-// Compare checks a report against the newest kept report of the same bench, size and set in a folder; ErrNothingKept if there is
+// Compare checks a report against the kept report of the same bench, size and set in a folder; ErrNothingKept if there is
 // none. Three kinds of things are judged:
 //
 //   - ratios to a reference (the raw echo, the tools, the disk): rates and CPU of two moments cannot be compared themselves. A
@@ -92,7 +92,7 @@ func (r *Report) Compare(dir string) (Comparison, error) {
 	if err != nil {
 		return Comparison{}, err
 	}
-	out := Comparison{Kept: names[len(names)-1]} // they begin with the day
+	out := Comparison{Kept: names[0]}
 	old, err := Load(out.Kept)
 	if err != nil {
 		return out, err

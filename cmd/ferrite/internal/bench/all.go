@@ -21,7 +21,7 @@ func newScale() *cobra.Command {
 	memory := p.Memory / 1e9
 	c := &cobra.Command{
 		Use: "scale", Short: "Compute the limits of a cluster from saved results", Args: cmdutil.NoArgs,
-		Long: `Computes from the newest saved results what a fleet needs that is split into cells (independent clusters), and at which
+		Long: `Computes from the saved results what a fleet needs that is split into cells (independent clusters), and at which
 cell size each resource runs out. Simulates a day with a wave of commands and a lost conductor. Nothing is measured.`,
 		Example: "  ferrite bench scale --from bench/results\n  ferrite bench scale --nodes 200000 --cell 20000 --conductors 5 --interval 2m",
 		PreRunE: func(c *cobra.Command, _ []string) error {

@@ -56,7 +56,7 @@ func benched(t *testing.T, dir string, quick bool, r *bench.Report, flags ...str
 // A run that is worse, or that measured less, must not become the baseline.
 func TestBenchKeepsOnlyWhatStandsTheComparison(t *testing.T) {
 	dir := t.TempDir()
-	const kept, worse, part, quick = "2026-01-02-sync-10.json", "2026-01-02-sync-10-worse.json", "2026-01-02-sync-10-part.json", "2026-01-02-sync-10-quick.json"
+	const kept, worse, part, quick = "sync-10.json", "sync-10-worse.json", "sync-10-part.json", "sync-10-quick.json"
 	both := []string{"--compare", dir, "--out", dir}
 	for i, x := range []struct {
 		what   string
@@ -92,7 +92,7 @@ func TestBenchKeepsOnlyWhatStandsTheComparison(t *testing.T) {
 func TestBenchRefusesBeforeItRuns(t *testing.T) {
 	dir := t.TempDir()
 	empty := t.TempDir()
-	if err := os.WriteFile(filepath.Join(empty, "2026-01-02-sync-10-worse.json"), []byte("{}"), 0o600); err != nil { // no kept result
+	if err := os.WriteFile(filepath.Join(empty, "sync-10-worse.json"), []byte("{}"), 0o600); err != nil { // no kept result
 		t.Fatal(err)
 	}
 	other := measured(1, "echo")
@@ -108,8 +108,8 @@ func TestBenchRefusesBeforeItRuns(t *testing.T) {
 		{[]string{"--compare", filepath.Join(dir, "none"), "--out", dir}, false, "none"},
 		{[]string{"--compare", empty, "--out", dir}, false, "no kept result"},
 		{[]string{"--compare", "", "--out", dir}, false, "--compare"},
-		{[]string{"--compare", dir}, false, "no kept result *-sync-10.json"},
-		{[]string{"--compare", dir, "--out", dir}, true, "no kept result *-sync-10.json"}, // so that there is one next time
+		{[]string{"--compare", dir}, false, "no kept result sync-10.json"},
+		{[]string{"--compare", dir, "--out", dir}, true, "no kept result sync-10.json"}, // so that there is one next time
 	} {
 		_, ran, err := benched(t, dir, false, measured(1, "echo"), x.flags...)
 		var usage cmdutil.UsageError

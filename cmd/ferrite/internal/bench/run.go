@@ -43,7 +43,7 @@ type benchFlags struct {
 
 func (f *benchFlags) add(c *cobra.Command) {
 	c.Flags().StringVar(&f.out, "out", "", "folder to save the result in: JSON, Markdown, benchstat, plots")
-	c.Flags().StringVar(&f.compare, "compare", "", "folder of saved results: fail when a ratio to others, memory, allocations or commits are more than 20 % worse than in the last one")
+	c.Flags().StringVar(&f.compare, "compare", "", "folder of saved results: fail when a ratio to others, memory, allocations or commits are more than 20 % worse than in the saved one")
 	c.Flags().StringVarP(&f.output, "output", "o", "table", "table, json or yaml")
 	c.Flags().BoolVar(&f.quick, "quick", false, "keep the result as one of a short run")
 	_ = c.Flags().MarkHidden("quick") // "bench all" shows it

@@ -4,7 +4,6 @@ mkdir bench
 cp -r /source/bench/results bench/
 bin/ferrite() {
   case $2 in
-  --profile) ferrite "$@" --bmcs 30 ;; # the simulator
   scale) ferrite "$@" ;;
   all) ferrite bench all --quick ;; # without --compare, for no quick result is kept
   growth) ferrite "$@" --rounds 1 --sizes 100,200 ;;
@@ -35,6 +34,8 @@ make() {
 @run PERFORMANCE.md
 @skip make bench-ironic => it installs packages, and waits minutes for the timers of Ironic
 # These have only saved results, or are named beside them.
+make bench
+bin/ferrite bench first-hour
 bin/ferrite bench growth
 bin/ferrite bench commit
 bin/ferrite bench api
