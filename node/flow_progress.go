@@ -37,9 +37,11 @@ type DisabledPort struct {
 
 // BootProgress reports what the boot server has seen of a machine. The reply is nil.
 type BootProgress struct {
-	Stage BootStage // 0, with From = the download of the ramdisk goes on
+	Stage BootStage
 	From  string
 	Ago   time.Duration // a duration, because conductors' clocks are not compared
+
+	Loading bool `json:",omitzero"` // the machine at From still downloads its ramdisk; it comes without a Stage
 
 	Failure string `json:",omitzero"` // see Sign; with it, the other fields are ignored
 

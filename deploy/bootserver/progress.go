@@ -72,7 +72,7 @@ func (s *Server) followDownload(n *node.Node, f boot.File, from string) {
 			if sent > before {
 				ctx, cancel := context.WithTimeout(context.Background(), 10*time.Second)
 				defer cancel()
-				_, _ = s.Do(ctx, uuid, node.Meta{}, node.BootProgress{From: from})
+				_, _ = s.Do(ctx, uuid, node.Meta{}, node.BootProgress{Loading: true, From: from})
 			}
 		})
 	}

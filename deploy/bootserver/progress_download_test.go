@@ -24,7 +24,7 @@ func TestOnlyTheFirstDownloadOfARamdiskIsReportedWhileItMoves(t *testing.T) {
 			r := newRig(t, n)
 			var reports atomic.Int32
 			r.Do = func(_ context.Context, _ string, _ node.Meta, m node.Msg) (any, error) {
-				if m == (node.BootProgress{From: "192.0.2.7"}) {
+				if m == (node.BootProgress{Loading: true, From: "192.0.2.7"}) {
 					reports.Add(1)
 				}
 				return nil, nil

@@ -27,7 +27,7 @@ func (s *step) onBootProgress(m node.BootProgress) (node.Decision, error) {
 		i.Seen.Failure = m.Failure
 	case m.Failure == "" && s.n.Awaits(m.Stage):
 		s.saw(node.Sign{Stage: m.Stage, From: m.From, At: s.env.Now.Add(-m.Ago), Failure: i.Seen.Failure})
-	case m.Stage == 0 && loadsRamdisk(s.n, m.From):
+	case m.Loading && loadsRamdisk(s.n, m.From):
 		s.wait(s.n.Paused)
 	default:
 		return node.Decision{}, nil
