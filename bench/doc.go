@@ -12,7 +12,7 @@
 //
 // Sync and Growth measure the power sync, API the requests, Commit the log and the hop, Takeover the loss of a conductor, Deploy the
 // installation of machines, Console serial consoles, Weight what real nodes cost beside bare ones, BadDay overload on slow disks.
-// Stop measures an emergency stop.
+// Stop measures an emergency stop, and FleetCommands how long each command takes in a large fleet.
 // Ironic gives Ferrite and the real Ironic the same work, and measures both from outside.
 // Measured, Ends, Simulate and Scale work out from kept results what a fleet of a million takes. docs/reference/PERFORMANCE.md has
 // the commands and the figures.

@@ -124,7 +124,7 @@ type role interface {
 var workers = map[string]func(context.Context, setup) (role, error){
 	"sim": newSimWorker, "conductor": newConductorWorker, "engine": newEngineWorker, "echo": newEchoWorker, "echo-server": newEchoServer,
 	"tcp": clientsOf(connectPlain), "tls": clientsOf(connectEachTime), "gofish": clientsOf(connectGofish),
-	"member": newMember, "hop": newHopWorker, "yard": newYardWorker, "images": newImageWorker,
+	"member": newMember, "hop": newHopWorker, "yard": newYardWorker, "images": newImageWorker, "filler": newFiller,
 }
 
 // Work makes this process a worker until its input ends, even in mid-request. The bench makes the folder of its data and removes

@@ -205,3 +205,16 @@ func TestTheFirstHourCountsEachStep(t *testing.T) {
 	}
 	require.Len(t, r.Ratios, 3, "each command against its bare commits")
 }
+
+func TestEachCommandRunsInAFleetThatIsKept(t *testing.T) {
+	t.Parallel()
+	fleets := t.TempDir()
+
+	all := benchReport(t, "commands --bmcs 100 --fleets "+fleets)
+	again := benchReport(t, "commands --bmcs 100 --only update --fleets "+fleets)
+
+	require.Len(t, all.Results, 1+len(bench.FleetCommandNames()), "and the start")
+	require.Len(t, again.Results, 3, "the start, the export and its update")
+	require.Positive(t, again.Results[2].Figures["client_mb"].Median)
+	require.DirExists(t, fleets+"/fleet-100")
+}

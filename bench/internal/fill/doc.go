@@ -8,7 +8,7 @@
 //	err := fill.Nodes(ctx, c, fill.Order{Names: names, First: 0, Drive: 200_000, Deploy: true})
 //
 // Ports, inventory and BIOS settings are one commit to the store, as an inspection writes them. The instance and the config drive go
-// through the API.
+// through the API. [InUse] is many times faster, because it writes a finished fleet to the store.
 //
 // # Concurrency
 //

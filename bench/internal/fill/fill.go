@@ -123,14 +123,18 @@ func (f filler) firmware(ctx context.Context, id string, machine int) error {
 	}
 }
 
+func instance(machine int) map[string]any {
+	return map[string]any{
+		"image_source": uuid.NewString(), "root_gb": "400", "display_name": fmt.Sprintf("instance-%06d", machine), "vcpus": "128", "memory_mb": "524288",
+	}
+}
+
 // deploy gives a node an instance, as Nova does, and waits until it is active. The deploy interface is fake, so the image is never fetched.
 func (f filler) deploy(ctx context.Context, id string, machine int) error {
 	if _, err := f.api.Patch(ctx, id,
 		client.Op{Op: "add", Path: "/deploy_interface", Value: "fake"},
 		client.Op{Op: "add", Path: "/instance_uuid", Value: uuid.NewString()},
-		client.Op{Op: "add", Path: "/instance_info", Value: map[string]any{
-			"image_source": uuid.NewString(), "root_gb": "400", "display_name": fmt.Sprintf("instance-%06d", machine), "vcpus": "128", "memory_mb": "524288",
-		}},
+		client.Op{Op: "add", Path: "/instance_info", Value: instance(machine)},
 	); err != nil {
 		return err
 	}

@@ -69,8 +69,8 @@ func newAll(env *cmdutil.Env) *cobra.Command {
 	var other overrides
 	c := &cobra.Command{
 		Use: "all", Short: "Run all benches with the sizes of the saved results", Args: cmdutil.NoArgs,
-		Long: `Runs all benches but weight, bad-day, first-hour, stop and ironic with the sizes of the saved results, in up to an hour and 6 GB of memory. --quick uses small fleets
-and few rounds as a smoke test; its results are named "-quick" and compared only with each other.
+		Long: `Runs all benches but weight, bad-day, first-hour, stop, commands and ironic with the sizes of the saved results, in up to an
+hour and 6 GB of memory. --quick uses small fleets and few rounds as a smoke test; its results are named "-quick" and compared only with each other.
 --bmcs sets one size for sync (with 5 % and 20 % dead), api, takeover and console (at least 100 for the last two); growth
 uses a hundredth, a tenth and all of it, and commit ignores it. --rounds applies to all benches, --against to sync.
 All flags are checked before the first bench starts. A failed bench does not stop the others.`,

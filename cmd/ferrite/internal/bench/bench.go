@@ -30,7 +30,7 @@ takeover time, and the cost of a node in large and small fleets. With both flags
 one. A worse run is saved as "-worse", an incomplete one as "-part".`,
 		"  ferrite bench sync --bmcs 1000 --only rounds\n  ferrite bench all --out bench/results",
 		newSync(env), newGrowth(env), newAPI(env), newCommit(env), newTakeover(env), newConsole(env), newDeploy(env),
-		newIronic(env), newWeight(env), newBadDay(env), newFirstHour(env), newStop(env), newScale(), newAll(env), newWorker())
+		newIronic(env), newWeight(env), newBadDay(env), newFirstHour(env), newStop(env), newCommands(env), newScale(), newAll(env), newWorker())
 }
 
 func newSync(env *cmdutil.Env) *cobra.Command {

@@ -15,6 +15,7 @@ bin/ferrite() {
     ;;
   bad-day) ferrite "$@" --bmcs 100 --clients 100 --for 4s --sync 20ms ;;
   stop) ferrite "$@" --bmcs 100 --hurry 30 --force-after 5s --kill-after 2s --calm 2s ;;
+  commands) ferrite "$@" --bmcs 100 --only one ;;
   first-hour) ferrite "$@" --rounds 1 --bmcs 100 --calm 1s ;;
   console) ferrite "$@" --rounds 1 --bmcs 100 --consoles 10 --viewers 5 --for 1s ;;
   takeover) ferrite "$@" --rounds 1 --bmcs 100 --interval 2s ;;
