@@ -23,6 +23,7 @@ import (
 	"ferrite/cmd/ferrite/internal/cli/settings"
 	"ferrite/internal/config"
 	"ferrite/internal/netutil/failover"
+	"ferrite/internal/text/jsonvalue"
 	"ferrite/internal/text/textfile"
 	"ferrite/node/inventory/wire"
 )
@@ -127,7 +128,7 @@ func (t *apiTarget) json(ctx context.Context, path string, out any) (status int,
 		err = fmt.Errorf("GET %s is answered with %d %s", path, status, http.StatusText(status))
 	}
 	if err == nil {
-		err = json.Unmarshal(body, out)
+		err = jsonvalue.Decode(body, out)
 	}
 	return status, err
 }

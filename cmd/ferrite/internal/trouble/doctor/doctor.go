@@ -12,6 +12,7 @@ import (
 	"runtime"
 	"slices"
 	"strings"
+	"sync"
 	"time"
 
 	"github.com/jedib0t/go-pretty/v6/text"
@@ -124,16 +125,29 @@ func examine(c *cobra.Command, version string, a *cmdutil.API, probe bool) (*exa
 	e.policyFiles()
 	e.tokens()
 	e.blocks()
-	e.cloud()
-	e.cleanUps()
-	e.nextCleanings()
-	e.standIns()
+	e.sideBySide((*examination).cloud, (*examination).cleanUps, (*examination).nextCleanings, (*examination).standIns)
 	e.unreadSources()
 	e.classes()
 	for i := range e.findings { // errors may quote their input
 		e.findings[i].Found = e.known.OwnText(e.findings[i].Found)
 	}
 	return e, nil
+}
+
+// sideBySide runs checks that walk the whole fleet, and adds their findings in order. They must change nothing else.
+func (e *examination) sideBySide(checks ...func(*examination)) {
+	copies := make([]examination, len(checks))
+	var all sync.WaitGroup
+	for i, check := range checks {
+		api := *e.api
+		copies[i] = *e
+		copies[i].api, copies[i].findings = &api, nil
+		all.Go(func() { check(&copies[i]) })
+	}
+	all.Wait()
+	for i := range copies {
+		e.add(copies[i].findings...)
+	}
 }
 
 // doctorReport is what "-o json" prints.
