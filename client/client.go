@@ -60,6 +60,7 @@ type Client struct {
 	poll     time.Duration
 	look     func(ident string, n *Node) // may be nil
 	stale    func(time.Duration)         // may be nil
+	decode   func([]byte, any) error     // the pages of lists
 	extended bool
 	fallback []string
 	ifMatch  string
@@ -107,6 +108,11 @@ func WithFallback(urls ...string) Option { return func(c *Client) { c.fallback =
 // WithExtensions requests Ferrite's node fields beyond Ironic's API, like power_confirmed_at. RawNode and RawNodes return them.
 func WithExtensions() Option { return func(c *Client) { c.extended = true } }
 
+// WithListDecoder has the pages of lists decoded by a faster equivalent of json.Unmarshal. That gets a pointer to a zero value.
+func WithListDecoder(decode func(data []byte, v any) error) Option {
+	return func(c *Client) { c.decode = decode }
+}
+
 // WithPoll sets how long the Wait calls pause between two polls; the default is 200 ms.
 func WithPoll(every time.Duration) Option { return func(c *Client) { c.poll = every } }
 
@@ -123,7 +129,7 @@ func WithUserAgent(a string) Option { return func(c *Client) { c.agent = a } }
 // New returns a client of the API at base, like http://127.0.0.1:6385; a /v1 at its end is taken off. It sends nothing.
 // A base that is no URL is reported by the first call.
 func New(base string, opts ...Option) *Client {
-	c := &Client{version: DefaultVersion, agent: "ferrite-client", tries: 1, poll: defaultPoll}
+	c := &Client{version: DefaultVersion, agent: "ferrite-client", tries: 1, poll: defaultPoll, decode: json.Unmarshal}
 	c.support = new(atomic.Pointer[keySupport])
 	u, err := url.Parse(strings.TrimSuffix(strings.TrimRight(base, "/"), "/v1"))
 	if err != nil || u.Host == "" || u.Scheme != "http" && u.Scheme != "https" {

@@ -72,5 +72,5 @@ func (c *Client) RamdiskLogArchive(ctx context.Context, ident, id string) ([]byt
 	return archive, err
 }
 
-// rawAnswer receives an answer that is not JSON.
+// rawAnswer receives an answer as it is.
 type rawAnswer []byte

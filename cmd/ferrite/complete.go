@@ -175,12 +175,23 @@ func nodeNames(c *cobra.Command, typed string) (out []string) {
 	defer api.Close()
 	ctx, cancel := context.WithTimeout(c.Context(), completeTime)
 	defer cancel()
-	for n, err := range api.Nodes(ctx, client.Query{Fields: []string{"name", "uuid"}}) {
-		if err != nil || len(out) == completeNames {
-			break // a partial list is better than none
-		}
-		if name := cmp.Or(n.Name, n.UUID); strings.HasPrefix(name, typed) {
+	offer := func(name string) (more bool) {
+		if strings.HasPrefix(name, typed) {
 			out = append(out, name)
+		}
+		return len(out) < completeNames
+	}
+	if fleet, err := api.Fleet(ctx, client.FleetQuery{Fields: []string{"name"}}); err == nil {
+		for i, value := range fleet.Columns["name"] {
+			if name, _ := value.(string); !offer(cmp.Or(name, fleet.UUIDs[i])) {
+				break
+			}
+		}
+		return out
+	}
+	for n, err := range api.Nodes(ctx, client.Query{Fields: []string{"name", "uuid"}}) { // a token may be limited to Ironic's routes
+		if err != nil || !offer(cmp.Or(n.Name, n.UUID)) {
+			break // a partial list is better than none
 		}
 	}
 	return out

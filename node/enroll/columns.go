@@ -9,6 +9,8 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+	"sync"
+	"sync/atomic"
 
 	"ferrite/internal/text/redact"
 	"ferrite/node/inventory/wire"
@@ -44,8 +46,26 @@ func choosesDisk(name string) bool {
 
 // LooksSecret reports whether the name of a column or member suggests a secret.
 func LooksSecret(name string) bool {
+	const mostNames, longestName = 4096, 100
+	if known, ok := secretNames.Load(name); ok {
+		return known.(bool)
+	}
+	secret := looksSecret(name)
+	if len(name) <= longestName && secretNamesKept.Add(1) <= mostNames {
+		secretNames.Store(strings.Clone(name), secret)
+	}
+	return secret
+}
+
+// secretNames has the first answers of LooksSecret, which is asked for every member of every node.
+var (
+	secretNames     sync.Map
+	secretNamesKept atomic.Int64
+)
+
+func looksSecret(name string) bool {
 	name = folded(name)
-	if strings.Contains(name, "pass") && !strings.Contains(name, "passw") { // this runs for every member of every node
+	if strings.Contains(name, "pass") && !strings.Contains(name, "passw") {
 		name = harmlessPass.ReplaceAllString(name, "$1")
 	}
 	return redact.SecretName(name) || secretHeading.MatchString(name)

@@ -13,6 +13,7 @@ import (
 	"strings"
 
 	"ferrite/internal/text/cell"
+	"ferrite/node/inventory/wire"
 )
 
 // maxTitleRows is how many rows may precede the header.
@@ -171,5 +172,8 @@ func (h *header) followedBy(r *rows, next row) *header {
 
 // isValue reports whether a cell has a digit or a dot, as the names and addresses of machines do, and is no heading.
 func (r *rows) isValue(text string) bool {
+	if len(r.mapping.fields) == 0 && wire.IsUUID(text) { // saves the rules of headings in each row of an export
+		return strings.ContainsAny(text, "0123456789")
+	}
 	return strings.ContainsAny(text, "0123456789.") && !strings.Contains(text, " ") && !isKnown(r.mapping.key(text))
 }

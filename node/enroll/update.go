@@ -72,8 +72,8 @@ func PlanUpdate(records []Record, nodes []*Stored, options UpdateOptions) (*Upda
 	u := newUpdater(nodes, options)
 	var unknown []Record
 	var rows []*rowUpdate
-	for _, r := range records {
-		row, err := u.match(r)
+	for i, r := range records {
+		row, err := u.match(&records[i])
 		switch {
 		case errors.Is(err, errNoNode):
 			unknown = append(unknown, r)
@@ -89,6 +89,9 @@ func PlanUpdate(records []Record, nodes []*Stored, options UpdateOptions) (*Upda
 		}
 		if len(row.Differences) == 0 {
 			u.Unchanged++
+			if len(row.emptied) == 0 {
+				row.cells = nil // nothing reads them any more, and a large fleet's take much memory
+			}
 		} else {
 			u.Changes = append(u.Changes, row.Change)
 		}
@@ -97,7 +100,10 @@ func PlanUpdate(records []Record, nodes []*Stored, options UpdateOptions) (*Upda
 	if len(unknown) > 0 {
 		u.New, badRows = Plan(unknown, options.Defaults, u.enrolled, options.Drivers, options.Allow...)
 	}
-	u.checkClaims(rows)
+	if len(u.Changes)+len(u.New) > 0 { // its books of a large fleet take much memory
+		u.checkClaims(rows)
+	}
+	u.checkSorted(rows)
 	if err := u.found.refusal("nothing was changed"); err != nil || badRows != nil {
 		return nil, errors.Join(err, explainUnknown(badRows, unknown))
 	}
@@ -106,7 +112,7 @@ func PlanUpdate(records []Record, nodes []*Stored, options UpdateOptions) (*Upda
 }
 
 func newUpdater(nodes []*Stored, options UpdateOptions) *updater {
-	u := &updater{UpdateOptions: options, rows: map[string]*rowUpdate{}}
+	u := &updater{UpdateOptions: options, rows: map[string]*rowUpdate{}, enrolled: make([]Enrolled, 0, len(nodes))}
 	u.byUUID, u.byName, u.byMAC, u.bySerial = map[string]*Stored{}, map[string]*Stored{}, map[string]*Stored{}, map[string]*Stored{}
 	for _, n := range nodes {
 		u.enrolled, u.byUUID[n.UUID], u.byName[n.label()] = append(u.enrolled, n.Enrolled), n, n
@@ -129,7 +135,7 @@ func explainUnknown(err error, unknown []Record) error {
 var errNoNode = errors.New("no node is enrolled for the row")
 
 // match finds the node of a record. It returns neither a row nor an error for one that is left out.
-func (u *updater) match(r Record) (_ *rowUpdate, err error) {
+func (u *updater) match(r *Record) (_ *rowUpdate, err error) {
 	var stamp cell.Stamp
 	if text := words(r.Values[StampColumn]); text != "" {
 		if stamp, err = cell.ParseStamp(text); err != nil {

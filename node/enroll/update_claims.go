@@ -38,7 +38,6 @@ func (u *updater) checkClaims(rows []*rowUpdate) {
 	}
 	u.checkOutlets(rows)
 	u.checkIPs(rows)
-	u.checkSorted(rows)
 }
 
 func (r *rowUpdate) keyIfEdited(key string) string {

@@ -95,7 +95,8 @@ func (r *rowUpdate) compareNetwork(wanted map[string]any, listed, macs []string)
 			r.note("%s", warning)
 		}
 	}
-	cells := cellsOf(map[string]any{"network_data": after.NetworkData})
+	cells := map[string]string{}
+	addNetworkCells(cells, after.NetworkData)
 	for _, p := range r.ports {
 		if p.old != "" && strings.Contains(strings.ToLower(cells["network_data"]), p.old) {
 			return fmt.Errorf("its bond, ip_mac or network_data still has the card %s: change that too", p.old)

@@ -20,7 +20,7 @@ import (
 type rowUpdate struct {
 	*Change
 	updater *updater
-	record  Record
+	record  *Record
 	stamp   cell.Stamp // nil = the row is from no export
 
 	cells   map[string]string // of the node

@@ -43,24 +43,27 @@ func NewInventory(drivers node.Catalog, further ...string) *Inventory {
 }
 
 // Add appends a host. Users' keys stay below ferrite_extra and ferrite_properties, so none can set how Ansible connects.
-func (v *Inventory) Add(n map[string]any, ports []map[string]any) {
+func (v *Inventory) Add(n map[string]any, ports []Port) {
 	name, vars := v.enter(n, ports)
 
 	fmt.Fprintf(&v.hosts, "    %q:\n", name)
-	for _, key := range slices.Sorted(maps.Keys(vars)) {
-		fmt.Fprintf(&v.hosts, "      %s: %s\n", key, appendYAML(nil, vars[key]))
+	for _, key := range sortedKeys(vars) {
+		line := append(append(append(v.hosts.AvailableBuffer(), "      "...), key...), ": "...)
+		v.hosts.Write(append(appendYAML(line, vars[key]), '\n'))
 	}
 }
 
 // enter puts a host into its groups, and returns its name and its variables.
-func (v *Inventory) enter(n map[string]any, ports []map[string]any) (string, map[string]any) {
-	name, login := cmp.Or(textOf(n["name"]), textOf(n["uuid"])), maps.Clone(n)
+func (v *Inventory) enter(n map[string]any, ports []Port) (string, map[string]any) {
+	name := cmp.Or(textOf(n["name"]), textOf(n["uuid"]))
+	login := map[string]any{"bmc": n["bmc"], "driver_info": n["driver_info"], "power_interface": n["power_interface"]}
 	addLogin(login, v.drivers)
 	var macs, ips []any
 	for _, port := range ports {
-		macs = append(macs, port["address"])
+		macs = append(macs, port.address)
 	}
-	vars := map[string]any{"ferrite_bmc": login["bmc"]}
+	vars := make(map[string]any, len(v.fields)+4)
+	vars["ferrite_bmc"] = login["bmc"]
 	for _, a := range hostaddr.Addresses(hostaddr.OfInstance(objectOf(n["network_data"]), objectOf(n["instance_info"]))) {
 		if ips = append(ips, a.IP.String()); len(ips) == 1 {
 			vars["ansible_host"] = a.IP.Addr().String()
@@ -122,7 +125,7 @@ func appendYAML(b []byte, value any) []byte {
 		return append(bytes.TrimSuffix(b, []byte(", ")), ']')
 	case map[string]any:
 		b = append(b, '{')
-		for _, key := range slices.Sorted(maps.Keys(v)) {
+		for _, key := range sortedKeys(v) {
 			if isTypeMark(key) {
 				continue
 			}

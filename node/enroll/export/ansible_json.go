@@ -24,7 +24,7 @@ func NewScriptInventory(drivers node.Catalog, further ...string) *ScriptInventor
 }
 
 // Add appends a host.
-func (s *ScriptInventory) Add(n map[string]any, ports []map[string]any) {
+func (s *ScriptInventory) Add(n map[string]any, ports []Port) {
 	name, vars := s.inventory.enter(n, ports)
 	s.variables[name] = markUnsafe(vars)
 }

@@ -15,7 +15,6 @@ import (
 	"ferrite/node/enroll"
 	"ferrite/node/inventory/hostaddr"
 	"ferrite/node/inventory/selector"
-	"ferrite/node/inventory/wire"
 )
 
 var (
@@ -31,6 +30,8 @@ var (
 	// The rows of selector's list say which further fields an export has.
 	sheetColumns     = fieldsWhere(func(f selector.Field) bool { return f.InSheet })
 	ansibleVariables = append(fieldsWhere(func(f selector.Field) bool { return f.InAnsible }), "uuid", "extra", "properties")
+
+	copiedFields = slices.Concat(plainFields, objectFields, sheetColumns)
 
 	// SheetFields are the fields of a node that a Sheet for enrollment reads.
 	SheetFields = slices.Concat(recordFields, sheetColumns)
@@ -63,11 +64,12 @@ func interfaceFields() (fields []string) {
 }
 
 // columnsOf returns a node's values by the columns of enrollment, with whole objects under objectFields.
-func columnsOf(n map[string]any, ports []map[string]any, drivers node.Catalog) map[string]any {
-	row := map[string]any{"automated_clean": n["automated_clean"]}
-	for _, field := range slices.Concat(plainFields, objectFields, sheetColumns) {
-		if n[field] != false {
-			row[field] = n[field]
+func columnsOf(n map[string]any, ports []Port, drivers node.Catalog) map[string]any {
+	row := make(map[string]any, len(copiedFields))
+	row["automated_clean"] = n["automated_clean"]
+	for _, field := range copiedFields {
+		if value := n[field]; value != nil && value != false {
+			row[field] = value
 		}
 	}
 	var traits []string
@@ -116,18 +118,16 @@ func addUse(row, n map[string]any) {
 }
 
 // addNetwork uses the columns mac and ip if they say everything, and ports and network_data otherwise.
-func addNetwork(row, data map[string]any, ports []map[string]any) {
-	var macs []string
-	var bodies []any
+func addNetwork(row, data map[string]any, ports []Port) {
+	var macs, bodies []string
 	plain := true
-	for _, port := range slices.SortedFunc(slices.Values(ports), func(a, b map[string]any) int { return cmp.Compare(textOf(a["address"]), textOf(b["address"])) }) {
-		body := portBody(port)
-		macs, bodies, plain = append(macs, textOf(port["address"])), append(bodies, body), plain && len(body) == 1
+	for _, port := range slices.SortedFunc(slices.Values(ports), func(a, b Port) int { return cmp.Compare(a.address, b.address) }) {
+		macs, bodies, plain = append(macs, port.address), append(bodies, port.json()), plain && port.body == ""
 	}
 	if plain {
 		row["mac"] = strings.Join(macs, " ")
 	} else {
-		row["ports"] = bodies
+		row["ports"] = encoded("[" + strings.Join(bodies, ",") + "]")
 	}
 	if config, mac, ok := hostaddr.Read(data); ok && slices.Contains(macs, mac) {
 		text := config.Text()
@@ -140,19 +140,10 @@ func addNetwork(row, data map[string]any, ports []map[string]any) {
 	}
 }
 
-var portDefaults = map[string]any{"pxe_enabled": true, "is_smartnic": false, "available_for_dynamic_portgroup": true}
-
-// portBody returns the fields in which a port differs from a new one, without UUIDs.
-func portBody(port map[string]any) map[string]any {
-	body := map[string]any{}
-	for key, value := range port {
-		object, isObject := value.(map[string]any)
-		f, known := wire.Ports.Field(key)
-		if known && f.Create && !strings.HasSuffix(key, "uuid") && value != nil && value != portDefaults[key] && (!isObject || len(object) > 0) {
-			body[key] = value
-		}
-	}
-	return body
+func sortedKeys(object map[string]any) []string {
+	keys := slices.AppendSeq(make([]string, 0, len(object)), maps.Keys(object))
+	slices.Sort(keys)
+	return keys
 }
 
 func textOf(value any) string {

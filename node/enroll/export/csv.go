@@ -4,6 +4,7 @@
 package export
 
 import (
+	"bytes"
 	"cmp"
 	"encoding/csv"
 	"encoding/json"
@@ -17,6 +18,7 @@ import (
 	"unicode/utf16"
 
 	"ferrite/internal/text/cell"
+	"ferrite/internal/text/jsonvalue"
 	"ferrite/node"
 )
 
@@ -46,8 +48,8 @@ func NewSheet(drivers node.Catalog, fields []string) *Sheet {
 }
 
 // Add appends the row of a node.
-func (s *Sheet) Add(n map[string]any, ports []map[string]any) {
-	s.rows = append(s.rows, nil)
+func (s *Sheet) Add(n map[string]any, ports []Port) {
+	s.rows = append(s.rows, make([]string, 0, len(s.index)))
 	if s.report != nil {
 		for _, field := range s.report {
 			if text, _ := encode(n[field]); n[field] != nil && n[field] != "" {
@@ -57,7 +59,7 @@ func (s *Sheet) Add(n map[string]any, ports []map[string]any) {
 		return
 	}
 	values := columnsOf(n, ports, s.drivers)
-	for _, column := range slices.Sorted(maps.Keys(values)) {
+	for _, column := range sortedKeys(values) {
 		if slices.Contains(objectFields, column) {
 			s.putMembers(column, objectOf(values[column]))
 		} else {
@@ -70,7 +72,7 @@ func (s *Sheet) Add(n map[string]any, ports []map[string]any) {
 // putMembers gives a column to each member whose name makes a plain heading.
 func (s *Sheet) putMembers(field string, object map[string]any) {
 	rest := map[string]any{}
-	for _, key := range slices.Sorted(maps.Keys(object)) {
+	for _, key := range sortedKeys(object) {
 		text, suffix := encode(object[key])
 		heading := field + "." + key + suffix
 		if _, known := s.index[heading]; known && !strings.Contains(key, ":") || len(s.index) < maxColumns && len(key) <= maxHeadingBytes && plainMember.MatchString(key) {
@@ -105,18 +107,44 @@ func Cell(text string) string {
 	return text
 }
 
-// encode returns a cell, and the suffix of its heading. A text is written as JSON too if a cell would not keep it as it is.
-func encode(value any) (text, suffix string) {
-	hidden := func(r rune) bool { return !unicode.IsGraphic(r) }
-	if text = textOf(value); text != "" && text == strings.TrimSpace(text) && !strings.ContainsFunc(text, hidden) && !innerFormula.MatchString(text) {
-		return cell.Protect(text), ""
+// encoded is a value that is JSON already.
+type encoded string
+
+func jsonOf(value any) string {
+	if text, ok := value.(encoded); ok {
+		return string(text)
 	}
-	var encoded, out strings.Builder
-	encoder := json.NewEncoder(&encoded)
+	if quick, err := jsonvalue.Append(nil, value); err == nil && !bytes.Contains(quick, []byte(`\u00`)) { // it escapes HTML
+		return string(quick)
+	}
+	var text strings.Builder
+	encoder := json.NewEncoder(&text)
 	encoder.SetEscapeHTML(false)
 	_ = encoder.Encode(value) // it was decoded from JSON
-	for _, r := range strings.TrimSuffix(encoded.String(), "\n") {
-		if r != ';' && !hidden(r) {
+	return strings.TrimSuffix(text.String(), "\n")
+}
+
+func isHidden(r rune) bool { return (r < ' ' || r > '~') && !unicode.IsGraphic(r) }
+
+func needsEscape(r rune) bool { return r == ';' || isHidden(r) }
+
+// staysAsItIs reports whether a cell keeps a text.
+func staysAsItIs(text string) bool {
+	hasFormula := strings.Contains(text, ";") && innerFormula.MatchString(text)
+	return text == strings.TrimSpace(text) && !strings.ContainsFunc(text, isHidden) && !hasFormula
+}
+
+// encode returns a cell, and the suffix of its heading. A text is written as JSON too if a cell would not keep it as it is.
+func encode(value any) (text, suffix string) {
+	if text = textOf(value); text != "" && staysAsItIs(text) {
+		return cell.Protect(text), ""
+	}
+	if text = jsonOf(value); !strings.ContainsFunc(text, needsEscape) {
+		return cell.Protect(text), cell.JSONSuffix
+	}
+	var out strings.Builder
+	for _, r := range text {
+		if !needsEscape(r) {
 			out.WriteRune(r)
 			continue
 		}

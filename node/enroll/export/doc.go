@@ -6,7 +6,7 @@
 // # Usage
 //
 // Add each node to a [Sheet] or an [Inventory], as the API shows it and with numbers as json.Number, then call Write. [Omitted] removes
-// the secrets of a node before it is added.
+// the secrets of a node before it is added, and [NewPort] those of a port.
 //
 // # Concurrency
 //

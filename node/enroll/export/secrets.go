@@ -20,6 +20,9 @@ type Omitted map[string]bool
 // whole, because a part of it could mean something else.
 func (o Omitted) Strip(resource map[string]any) {
 	for field, value := range resource {
+		if value == nil {
+			continue
+		}
 		object, isObject := value.(map[string]any)
 		if isSecretMember(field, value) || !isObject && holdsSecret(value) {
 			o[field] = true

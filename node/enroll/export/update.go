@@ -11,16 +11,17 @@ import (
 )
 
 // addForUpdate completes a row with its stamp, and with the columns of a bond or a VLAN.
-func addForUpdate(row, n map[string]any, ports []map[string]any) {
-	row[enroll.StampColumn] = enroll.Stamp(n, ports, textOf(row["in_use"]))
+func addForUpdate(row, n map[string]any, ports []Port) {
+	var macs []string
+	for _, port := range ports {
+		macs = append(macs, port.address)
+	}
+	row[enroll.StampColumn] = enroll.Stamp(n, macs, textOf(row["in_use"]))
 	columns, _ := enroll.AddressColumns(objectOf(n["network_data"]))
 	if columns["bond"]+columns["vlan"] == "" || row["network_data"] != nil {
 		return
 	}
-	isPort := func(mac string) bool {
-		return slices.ContainsFunc(ports, func(port map[string]any) bool { return port["address"] == mac })
-	}
-	if slices.ContainsFunc(strings.Fields(columns["bond"]), func(mac string) bool { return !isPort(mac) }) { // enrolling knows only the ports
+	if slices.ContainsFunc(strings.Fields(columns["bond"]), func(mac string) bool { return !slices.Contains(macs, mac) }) { // enrolling knows only the ports
 		row["ip"], row["gateway"], row["dns"], row["ip_mac"], row["network_data"] = nil, nil, nil, nil, n["network_data"]
 		return
 	}

@@ -176,7 +176,7 @@ func (a *Access) Client(more ...client.Option) *client.Client {
 	opts := []client.Option{
 		client.WithUserAgent(a.agent), client.WithPoll(500 * time.Millisecond), client.WithStale(warnStale(os.Stderr)),
 		client.WithToken(a.token), client.WithBasicAuth(a.user, a.Password), client.WithFallback(a.fallbacks...),
-		client.WithHTTPClient(a.forManyNodes()),
+		client.WithHTTPClient(a.forManyNodes()), client.WithListDecoder(listDecoder.Decode),
 	}
 	return client.New(a.Base.String(), append(opts, more...)...)
 }

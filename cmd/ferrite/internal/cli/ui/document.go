@@ -13,6 +13,8 @@ import (
 	"github.com/jedib0t/go-pretty/v6/table"
 	"github.com/jedib0t/go-pretty/v6/text"
 	"go.yaml.in/yaml/v3"
+
+	"ferrite/internal/text/jsonvalue"
 )
 
 // DecodeJSON reads JSON whose numbers shall be shown as they are: a serial number of 17 digits is more than a float64 holds.
@@ -112,6 +114,8 @@ type Series struct {
 	w    io.Writer
 	form string
 	n    int
+
+	indented bytes.Buffer // of the last object
 }
 
 // NewSeries begins a list in the format json or yaml.
@@ -123,9 +127,17 @@ func (s *Series) Add(v map[string]any) (err error) {
 	if s.form == "yaml" {
 		return Encode(s.w, []any{v}, s.form)
 	}
-	b, err := json.MarshalIndent(v, "  ", "  ")
-	if err == nil {
-		_, err = fmt.Fprintf(s.w, "%s  %s", map[bool]string{true: "[\n", false: ",\n"}[s.n == 1], SafeJSON(b))
+	compact, err := jsonvalue.Append(nil, v)
+	if err != nil {
+		return err
+	}
+	separator := ",\n"
+	if s.n == 1 {
+		separator = "[\n"
+	}
+	s.indented.Reset()
+	if err = json.Indent(&s.indented, SafeJSON(compact), "  ", "  "); err == nil {
+		_, err = fmt.Fprintf(s.w, "%s  %s", separator, s.indented.Bytes())
 	}
 	return err
 }

@@ -255,13 +255,9 @@ func (e *enrollment) defaults() (values map[string]any, err error) {
 }
 
 func enrolledNodes(ctx context.Context, api *client.Client) (nodes []enroll.Enrolled, err error) {
-	ports, err := api.Ports(ctx, "")
+	macs, err := portsByNode(ctx, api, []string{"address"}, func(port map[string]any) string { return ui.StringField(port, "address") })
 	if err != nil {
 		return nil, err
-	}
-	macs := map[string][]string{}
-	for _, p := range ports {
-		macs[p.NodeUUID] = append(macs[p.NodeUUID], p.Address)
 	}
 	nodes, err = readEnrolled(ctx, api, enroll.EnrolledFields)
 	for i := range nodes {

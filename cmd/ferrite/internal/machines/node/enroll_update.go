@@ -9,6 +9,7 @@ import (
 	"errors"
 	"fmt"
 	"net/http"
+	"runtime/debug"
 	"slices"
 	"strings"
 	"sync"
@@ -104,10 +105,11 @@ func (e *enrollment) runUpdate(c *cobra.Command, api *client.Client, records []e
 }
 
 func (e *enrollment) planUpdate(c *cobra.Command, api *client.Client, records []enroll.Record, defaults map[string]any) (*enroll.Update, error) {
+	defer debug.SetGCPercent(debug.SetGCPercent(40)) // nearly all that is read stays, and a jump host may have little memory
 	stop := ui.UnlessStopped(ui.QuietWait, func() {
 		fmt.Fprintf(c.ErrOrStderr(), "comparing %s with the enrolled nodes\n", prose.Count(len(records), "row"))
 	})
-	nodes, err := storedNodes(c.Context(), api, records)
+	nodes, err := storedNodes(c.Context(), api, records, defaults)
 	if err != nil {
 		stop()
 		return nil, cmdutil.Explain(err, e.API)
@@ -129,29 +131,25 @@ func (e *enrollment) planUpdate(c *cobra.Command, api *client.Client, records []
 }
 
 // storedNodes reads all nodes with what the records can be compared with.
-func storedNodes(ctx context.Context, api *client.Client, records []enroll.Record) (nodes []*enroll.Stored, _ error) {
-	all, err := listObjects(ctx, api, "ports", "/detail?")
+func storedNodes(ctx context.Context, api *client.Client, records []enroll.Record, defaults map[string]any) (nodes []*enroll.Stored, err error) {
+	reading := enroll.ReadingFor(records, defaults)
+	var ports map[string][]map[string]any
+	if len(reading.Ports) > 0 {
+		if ports, err = portsByNode(ctx, api, reading.Ports, withoutNulls); err != nil {
+			return nil, err
+		}
+	}
+	byUUID := map[string]*enroll.Stored{}
+	err = eachObject(ctx, api, "nodes", client.Query{Fields: reading.Nodes, Filter: map[string]string{"include_children": "true"}}, func(fields map[string]any) error {
+		n := enroll.NewStored(fields)
+		n.SetPorts(ports[n.UUID])
+		nodes, byUUID[n.UUID] = append(nodes, n), n
+		return nil
+	})
 	if err != nil {
 		return nil, err
 	}
-	ports := map[string][]map[string]any{}
-	for _, port := range all {
-		id := ui.StringField(port, "node_uuid")
-		ports[id] = append(ports[id], port)
-	}
-	byUUID := map[string]*enroll.Stored{}
-	for raw, err := range api.RawNodes(ctx, client.Query{Fields: enroll.StoredFields(records), Filter: map[string]string{"include_children": "true"}}) {
-		var n *enroll.Stored
-		if err == nil {
-			n, err = enroll.NewStored(*raw)
-		}
-		if err != nil {
-			return nil, err
-		}
-		n.SetPorts(ports[n.UUID])
-		nodes, byUUID[n.UUID] = append(nodes, n), n
-	}
-	fleet, err := api.Fleet(ctx, client.FleetQuery{Fields: enroll.HardwareColumns})
+	fleet, err := api.Fleet(ctx, client.FleetQuery{Fields: reading.Hardware})
 	if client.Status(err) == http.StatusForbidden { // the hardware is then not known
 		return nodes, nil
 	} else if err != nil {
@@ -165,6 +163,17 @@ func storedNodes(ctx context.Context, api *client.Client, records []enroll.Recor
 		}
 	}
 	return nodes, nil
+}
+
+// withoutNulls returns a smaller copy of a port.
+func withoutNulls(port map[string]any) map[string]any {
+	kept := map[string]any{}
+	for field, value := range port {
+		if value != nil && field != "links" {
+			kept[field] = value
+		}
+	}
+	return kept
 }
 
 func (e *enrollment) applyUpdate(c *cobra.Command, api *client.Client, plan *enroll.Update, report *updateReport) error {

@@ -81,10 +81,11 @@ func (w *changeWriter) send(ctx context.Context, c *enroll.Change, step enroll.S
 	if err != nil {
 		return err
 	}
-	now, err := enroll.NewStored(raw)
+	fields, err := wire.DecodeObject(raw)
 	if err != nil {
 		return err
 	}
+	now := enroll.NewStored(fields)
 	if c.ChangesPorts() {
 		ports, err := listObjects(ctx, w.api, "ports", "?node="+c.UUID+"&")
 		if err != nil {

@@ -219,7 +219,10 @@ func (i item) text(field string) string {
 	case string:
 		return ui.Plain(v)
 	case bool:
-		return map[bool]string{true: "True", false: "False"}[v]
+		if v {
+			return "True"
+		}
+		return "False"
 	default:
 		b, _ := json.Marshal(v)
 		return ui.Plain(string(b))

@@ -9,6 +9,7 @@ import (
 	"context"
 	"fmt"
 	"io"
+	"maps"
 	"net/http"
 	"slices"
 	"strings"
@@ -24,7 +25,7 @@ import (
 
 // exporter is a format that needs all nodes before it writes.
 type exporter interface {
-	Add(n map[string]any, ports []map[string]any)
+	Add(n map[string]any, ports []export.Port)
 	Write(io.Writer) error
 }
 
@@ -56,23 +57,18 @@ func (l *listing) export(ctx context.Context, out, notes io.Writer) error {
 	default:
 		file, fields = export.NewSheet(drivers.Skills(), nil), l.defaultFields(ctx, notes, export.SheetFields)
 	}
-	ports := map[string][]map[string]any{}
-	if l.given == "" || l.forAnsible() {
-		all, err := listObjects(ctx, l.api, "ports", "/detail?")
-		if err != nil {
-			return err
-		}
-		for _, port := range all {
-			id := ui.StringField(port, "node_uuid")
-			ports[id] = append(ports[id], port)
-		}
+	ports, err := l.exportedPorts(ctx)
+	if err != nil {
+		return err
 	}
 	l.sort = cmp.Or(l.sort, "name") // so that two exports can be compared
 	omitted := export.Omitted{}
-	err := l.each(ctx, fields, func(i item) error {
-		own := ports[ui.StringField(i.fields, "uuid")]
+	err = l.each(ctx, fields, func(i item) error {
+		id := ui.StringField(i.fields, "uuid")
+		own := ports[id]
+		delete(ports, id)
 		for _, port := range own {
-			omitted.Strip(port)
+			maps.Copy(omitted, port.Omitted)
 		}
 		omitted.Strip(i.fields)
 		file.Add(i.fields, own)
@@ -88,6 +84,17 @@ func (l *listing) export(ctx context.Context, out, notes io.Writer) error {
 		fmt.Fprintf(notes, "secrets are not exported: %.500s\n", ui.Plain(strings.Join(omitted.Names(), ", ")))
 	}
 	return file.Write(out)
+}
+
+// exportedPorts reads as much of all ports as the output shows.
+func (l *listing) exportedPorts(ctx context.Context) (map[string][]export.Port, error) {
+	switch {
+	case l.forAnsible():
+		return portsByNode(ctx, l.api, []string{"address"}, export.NewPort)
+	case l.given == "":
+		return portsByNode(ctx, l.api, export.PortFields, export.NewPort)
+	}
+	return nil, nil
 }
 
 // writeSafeJSON escapes the characters that could steer a terminal.

@@ -4,12 +4,14 @@
 package node
 
 import (
+	"bytes"
 	"context"
 	"io"
 	"maps"
 	"slices"
+	"strings"
+	"unicode"
 
-	"github.com/jedib0t/go-pretty/v6/table"
 	"github.com/jedib0t/go-pretty/v6/text"
 
 	"ferrite/cmd/ferrite/internal/cli/ui"
@@ -33,38 +35,53 @@ func (l *listing) print(ctx context.Context, out io.Writer) error {
 // tableRows is how many rows are laid out together; a wider cell further down widens the columns from there on.
 const tableRows = 1000
 
-// table prints rows in blocks, so that it needs no more memory for many nodes than for some.
+// table prints rows in blocks, so that it needs no more memory for many nodes than for some. ui.Table would take most of a long list's time.
 func (l *listing) table(ctx context.Context, out io.Writer) error {
-	var header table.Row // only the first block has it
-	var columns []table.ColumnConfig
-	for k, f := range l.fields {
-		header, columns = append(header, head(f)), append(columns, table.ColumnConfig{Number: k + 1, WidthMin: len(head(f))})
+	type cell struct {
+		text  string
+		width int
 	}
-	var rows []table.Row
-	flush := func() error {
-		w := ui.NewTable(header...)
-		w.SetColumnConfigs(columns)
-		w.AppendRows(rows)
-		header, rows = nil, rows[:0]
-		return w.Print(out)
-	}
-	err := l.each(ctx, l.fields, func(i item) error {
-		row := table.Row{}
-		for k, f := range l.fields {
-			cell := i.text(f)
-			columns[k].WidthMin = max(columns[k].WidthMin, text.StringWidthWithoutEscSequences(cell))
-			row = append(row, cell)
+	var cells []cell // row after row
+	widths := make([]int, len(l.fields))
+	add := func(column int, s string) {
+		c := cell{s, len(s)}
+		if strings.ContainsFunc(s, func(r rune) bool { return r > unicode.MaxASCII }) {
+			c.width = text.StringWidthWithoutEscSequences(s)
 		}
-		rows = append(rows, row)
-		if len(rows) == tableRows {
+		cells, widths[column] = append(cells, c), max(widths[column], c.width)
+	}
+	for k, f := range l.fields {
+		widths[k] = len(head(f))
+		add(k, head(f))
+	}
+	var lines []byte
+	flush := func() error {
+		lines = lines[:0]
+		for row := range slices.Chunk(cells, len(widths)) {
+			start := len(lines)
+			for k, c := range row {
+				lines = append(append(lines, c.text...), strings.Repeat(" ", widths[k]-c.width+2)...)
+			}
+			lines = append(lines[:start+len(bytes.TrimRightFunc(lines[start:], unicode.IsSpace))], '\n')
+		}
+		cells = cells[:0]
+		_, err := out.Write(lines)
+		return err
+	}
+	rows := 0
+	err := l.each(ctx, l.fields, func(i item) error {
+		for k, f := range l.fields {
+			add(k, i.text(f))
+		}
+		if rows++; rows%tableRows == 0 {
 			return flush()
 		}
 		return nil
 	})
-	if err == nil && (len(rows) > 0 || header != nil) {
-		err = flush()
+	if err != nil {
+		return err
 	}
-	return err
+	return flush()
 }
 
 // groups are the names of the nodes by state.

@@ -23,12 +23,16 @@ import (
 // each calls fn for every node that is wanted, in the order of --sort. show are the fields that fn needs.
 func (l *listing) each(ctx context.Context, show []string, fn func(item) error) error {
 	_, derived := splitDerived(show)
+	shown := map[string]bool{}
+	for _, field := range show {
+		shown[field] = true
+	}
 	emit := func(i item) error {
 		if l.output == "table" || l.output == "csv" {
 			i.joinDerived(derived)
 		}
 		if !l.long && l.output != "table" {
-			maps.DeleteFunc(i.fields, func(k string, _ any) bool { return !slices.Contains(show, k) })
+			maps.DeleteFunc(i.fields, func(k string, _ any) bool { return !shown[k] })
 		}
 		return fn(i)
 	}
@@ -65,31 +69,23 @@ func (l *listing) read(ctx context.Context, show []string, fn func(item) error) 
 	if err != nil {
 		return err
 	}
-	if l.names != nil { // the fleet's columns have children without being asked
+	if l.names != nil && q.Filter == nil { // selectors and the fleet's columns have children without being asked
 		q.Filter = map[string]string{"include_children": "true"}
 	}
-	for raw, err := range l.api.RawNodes(ctx, q) {
-		if err != nil {
-			return explainField(err)
-		}
-		var i item
-		if err := ui.DecodeJSON(*raw, &i.fields); err != nil {
-			return fmt.Errorf("wanted a node, found %q: %w", *raw, err)
-		}
+	return explainField(eachObject(ctx, l.api, "nodes", q, func(fields map[string]any) error {
+		i := item{fields}
 		if !l.asked(i) || selected != nil && !selected[i.name()] {
-			continue
+			return nil
 		}
 		if l.power != "" && i.power() != l.power {
-			continue
+			return nil
 		}
+		asWritten(fields)
 		if err := columns.addTo(ctx, i); err != nil {
 			return err
 		}
-		if err := fn(i); err != nil {
-			return err
-		}
-	}
-	return nil
+		return fn(i)
+	}))
 }
 
 // query begins a reading of Ironic's list of nodes.
@@ -102,7 +98,7 @@ func (l *listing) query(fields []string) client.Query {
 		q.Sort, q.Desc = key, desc
 	}
 	if l.names != nil {
-		q.Filter = nil // whether a node is there has nothing to do with its state
+		q.Filter = cmdutil.OnlyNamed(l.names) // whether a node is there has nothing to do with its state
 		l.found = make(map[string]bool, len(l.names))
 		for _, n := range l.names {
 			l.found[n] = false
