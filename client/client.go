@@ -108,7 +108,7 @@ func WithFallback(urls ...string) Option { return func(c *Client) { c.fallback =
 // WithExtensions requests Ferrite's node fields beyond Ironic's API, like power_confirmed_at. RawNode and RawNodes return them.
 func WithExtensions() Option { return func(c *Client) { c.extended = true } }
 
-// WithListDecoder has the pages of lists decoded by a faster equivalent of json.Unmarshal. That gets a pointer to a zero value.
+// WithListDecoder has lists and the columns of Fleet decoded by a faster or more exact equivalent of json.Unmarshal. That gets a pointer to a zero value.
 func WithListDecoder(decode func(data []byte, v any) error) Option {
 	return func(c *Client) { c.decode = decode }
 }

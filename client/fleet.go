@@ -54,14 +54,19 @@ func (f *Fleet) Row(i int) map[string]any {
 func (c *Client) Fleet(ctx context.Context, q FleetQuery) (*Fleet, error) {
 	const uuidDigits = 32
 	var doc struct {
-		Revision         uint64
-		Count            int
-		Placement, UUIDs string
-		Columns          map[string]column
+		Revision  uint64            `json:"revision"`
+		Count     int               `json:"count"`
+		Placement string            `json:"placement"`
+		UUIDs     string            `json:"uuids"`
+		Columns   map[string]column `json:"columns"`
 	}
 	path := "/v1/x/fleet?" + q.values().Encode()
-	if err := c.call(ctx, http.MethodGet, path, nil, &doc); err != nil {
+	var body rawAnswer
+	if err := c.call(ctx, http.MethodGet, path, nil, &body); err != nil {
 		return nil, err
+	}
+	if err := c.decodePage(body, &doc); err != nil {
+		return nil, fmt.Errorf("GET %s: %w", path, err)
 	}
 	if len(doc.UUIDs)%uuidDigits != 0 || len(doc.UUIDs)/uuidDigits != doc.Count {
 		return nil, fmt.Errorf("GET %s: wanted %d UUIDs, found %d digits", path, doc.Count, len(doc.UUIDs))
@@ -80,9 +85,10 @@ func (c *Client) Fleet(ctx context.Context, q FleetQuery) (*Fleet, error) {
 
 // column is one field of all nodes on the wire: lines, or a dictionary with codes.
 type column struct {
-	Lines, Codes string
-	Values       []any
-	Width        uint8
+	Lines  string `json:"lines"`
+	Codes  string `json:"codes"`
+	Values []any  `json:"values"`
+	Width  uint8  `json:"width"`
 }
 
 // decode stops at the first value that it cannot read.

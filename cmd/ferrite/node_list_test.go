@@ -67,4 +67,5 @@ func TestAListKeepsNumbersAndAlignsWideCharacters(t *testing.T) {
 
 	assert.Equal(t, "0\nName  Description  Maintenance\na     機械         False\nb     None         False\n", succeeds(t, "node list --fields name,description,maintenance"))
 	assert.Contains(t, succeeds(t, "node list a -o ansible"), `{"n": [12345678, 12345678901234567890, 0.5]}`)
+	assert.Contains(t, succeeds(t, "node list a -o csv --fields name,extra.n"), `[12345678,12345678901234567890,0.5]`)
 }
