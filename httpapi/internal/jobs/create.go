@@ -68,7 +68,7 @@ func (s *Service) Retry(c ops.Caller, old *inventory.Job, args map[string]any) (
 	}
 	body, ok := s.Jobs.Body(old.UUID)
 	if !ok || len(targets) == 0 {
-		return nil, refuse(node.Conflict, "Job %s has no failed or skipped node to retry.", old.UUID)
+		return nil, refuse(node.Conflict, "Job %s has no failed or skipped node to retry. A name that was not found needs a new job.", old.UUID)
 	}
 	body, err = retryBody(old.Spec, body, args[MixedModelsOption])
 	if err != nil {

@@ -102,7 +102,7 @@ var operations = map[string]string{
 	"rescue":               "rescue",
 	"unrescue":             "return from the rescue",
 	"service":              "servicing",
-	"run steps":            "work for its parent",
+	"run steps":            "extra steps",
 	"console":              "console change",
 	"release":              "forced release",
 	"set boot device":      "change of the boot device",
