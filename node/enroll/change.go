@@ -184,10 +184,10 @@ func (c *Change) portRequest(p portEdit, now *Stored) *Request {
 	case at < 0:
 		return &Request{Method: http.MethodPost, Path: "/v1/ports", Body: node.With(p.body, "node_uuid", c.UUID)}
 	case p.body == nil:
-		return &Request{Method: http.MethodDelete, Path: "/v1/ports/" + textOf(now.Ports[at], "uuid")}
+		return &Request{Method: http.MethodDelete, Path: "/v1/ports/" + now.ports[at].text("uuid")}
 	}
 	patch := []map[string]any{{"op": "add", "path": "/address", "value": p.mac()}}
-	return &Request{Method: http.MethodPatch, Path: "/v1/ports/" + textOf(now.Ports[at], "uuid"), Body: patch}
+	return &Request{Method: http.MethodPatch, Path: "/v1/ports/" + now.ports[at].text("uuid"), Body: patch}
 }
 
 // inPath matches the members that a PATCH can name.

@@ -128,6 +128,9 @@ func (h *header) values(r row) (_ map[string]any, err error) {
 			if values[h.keys[i]], err = wire.Decode([]byte(cell.JSON(cell.Unprotect(text)))); err != nil {
 				return nil, fmt.Errorf(`line %d: the column %.60q takes JSON, like 64, true or "text" with its quotes`, r.line, h.cells[i])
 			}
+			if _, isList := values[h.keys[i]].([]any); isList && h.keys[i] == "ports" {
+				values["ports"] = packedPorts(text)
+			}
 		case text[0] == '\'' && !LooksSecret(h.keys[i]): // no export has a password, so its apostrophe belongs to it
 			values[h.keys[i]] = cell.Unprotect(text)
 		default:

@@ -13,6 +13,7 @@
 //
 // [PlanUpdate] compares each row with its node, cell by cell. The [Stamp] of an export tells which cells a person has edited, so that the
 // others undo nothing. Each [Change] gives its requests as steps, which check the node again just before they write.
+// A [Sieve] settles the unchanged rows beforehand, to save memory.
 //
 // # Rules that the manual leaves out
 //

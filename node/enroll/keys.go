@@ -113,7 +113,8 @@ func foldedPath(path string) string {
 }
 
 func holdsPorts(key string) bool {
-	return key == "mac" || key == "ports" || numberedMAC.MatchString(key)
+	isNumbered := strings.Contains(key, "mac") && numberedMAC.MatchString(key)
+	return key == "mac" || key == "ports" || isNumbered
 }
 
 func isKnown(key string) bool {

@@ -248,6 +248,9 @@ func (c Mapping) translate(l *listing, format *foreign.Format, mapped []map[stri
 	for i, r := range l.records {
 		entries[i] = r.Values
 		maps.Copy(r.Values, mapped[i])
+		if ports, isPacked := r.Values["ports"].(packedPorts); isPacked {
+			r.Values["ports"] = ports.unpack()
+		}
 	}
 	var failed, skipped problems
 	machines := 0

@@ -18,9 +18,19 @@ import (
 
 var macSeparators = strings.NewReplacer(",", " ", ";", " ", "|", " ")
 
+// packedPorts is a cell with a valid JSON list. Decoded, the ports of an export would take more memory than all its other cells.
+type packedPorts string
+
+func (p packedPorts) unpack() any {
+	list, _ := wire.Decode([]byte(cell.JSON(cell.Unprotect(string(p))))) // it has been decoded before
+	return list
+}
+
 // addPorts takes addresses in a string, the body of a port, or a list of either.
 func (m *Machine) addPorts(value any) (err error) {
 	switch v := value.(type) {
+	case packedPorts:
+		return m.addPorts(v.unpack())
 	case []any:
 		for _, item := range v {
 			err = cmp.Or(err, m.addPorts(item))

@@ -39,6 +39,8 @@ type Record struct {
 	assumed   map[string]any // see foreign.Machine
 	noBMC     string         // see foreign.Format
 	leases    leases.Table   // nil = BMCs are not looked up
+
+	settled, agrees bool // a Sieve has found it equal to its node, and its serial number equal to the BMC's
 }
 
 // input is what the records of a file share.

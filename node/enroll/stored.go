@@ -5,11 +5,11 @@ package enroll
 
 import (
 	"cmp"
-	"encoding/json"
 	"slices"
 	"strings"
 
 	"ferrite/internal/text/cell"
+	"ferrite/internal/text/jsonvalue"
 	"ferrite/node"
 	"ferrite/node/inventory"
 	"ferrite/node/inventory/wire"
@@ -18,8 +18,8 @@ import (
 // Stored is an enrolled node with all that a file can say of it.
 type Stored struct {
 	Enrolled
-	Fields map[string]any   // as the API shows them, unless they are empty, and the HardwareColumns that are known
-	Ports  []map[string]any // likewise
+	Fields map[string]any // as the API shows them, unless they are empty, and the HardwareColumns that are known
+	ports  []StoredPort
 }
 
 // NewStored takes a node as the API shows it, and shares its objects. A large fleet is held at once, so empty fields are left out.
@@ -61,11 +61,30 @@ func saysNothing(field string, value any) bool {
 	}
 }
 
-// SetPorts gives the node its ports, as the API shows them.
-func (s *Stored) SetPorts(ports []map[string]any) {
-	s.Ports, s.MACs = ports, nil
+// StoredPort has the cellText of each of PortFields, which takes a third of the memory of a map.
+type StoredPort []string
+
+// NewStoredPort takes a port as the API shows it.
+func NewStoredPort(port map[string]any) StoredPort {
+	p := make(StoredPort, len(PortFields))
+	for i, field := range PortFields {
+		p[i] = cellText(port[field])
+	}
+	return p
+}
+
+func (p StoredPort) text(field string) string {
+	if i := slices.Index(PortFields, field); i >= 0 {
+		return p[i]
+	}
+	return ""
+}
+
+// SetPorts gives the node its ports.
+func (s *Stored) SetPorts(ports []StoredPort) {
+	s.ports, s.MACs = ports, nil
 	for _, port := range ports {
-		s.MACs = append(s.MACs, textOf(port, "address"))
+		s.MACs = append(s.MACs, port.text("address"))
 	}
 }
 
@@ -129,7 +148,7 @@ func cellText(value any) string {
 	if text, isText := value.(string); isText || value == nil {
 		return text
 	}
-	encoded, _ := json.Marshal(value) // it was decoded from JSON
+	encoded, _ := jsonvalue.Append(nil, value) // it was decoded from JSON
 	return string(encoded)
 }
 

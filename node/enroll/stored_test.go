@@ -25,7 +25,7 @@ func TestAStoredNodeHasAllThatAnEnrolledOneHas(t *testing.T) {
 	}
 
 	got := NewStored(fields)
-	got.SetPorts([]map[string]any{{"address": "mac"}})
+	got.SetPorts([]StoredPort{NewStoredPort(map[string]any{"address": "mac"})})
 
 	require.Equal(t, want, got.Enrolled)
 }

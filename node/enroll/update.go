@@ -84,8 +84,12 @@ func PlanUpdate(records []Record, nodes []*Stored, options UpdateOptions) (*Upda
 		}
 	}
 	for _, row := range rows {
-		if err := row.compare(); err != nil {
-			row.refuse("%s", err)
+		if row.record.agrees {
+			u.Agreeing++
+		} else if !row.record.settled {
+			if err := row.compare(); err != nil {
+				row.refuse("%s", err)
+			}
 		}
 		if len(row.Differences) == 0 {
 			u.Unchanged++

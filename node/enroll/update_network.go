@@ -25,7 +25,7 @@ func (r *rowUpdate) comparePorts(given *Machine) (macs []string) {
 		switch at := slices.Index(r.node.MACs, listed[i]); {
 		case slices.Contains(listed[:i], listed[i]):
 		case at >= 0:
-			if !isSubset(port, r.node.Ports[at]) {
+			if !isSubset(port, r.node.ports[at].text) {
 				r.note(`no file changes the settings of an existing port: "baremetal port set" does`)
 			}
 		case r.stamp.Has("mac", listed[i]):
@@ -61,9 +61,9 @@ func (r *rowUpdate) comparePorts(given *Machine) (macs []string) {
 	return macs
 }
 
-func isSubset(given, stored map[string]any) bool {
+func isSubset(given map[string]any, stored func(key string) string) bool {
 	for key, value := range given {
-		if cellText(value) != cellText(stored[key]) {
+		if cellText(value) != stored(key) {
 			return false
 		}
 	}

@@ -123,7 +123,8 @@ func (r *rowUpdate) isPartOfMember(field, member string, value any) bool {
 	name, _, dotted := strings.Cut(member, ".")
 	stored, isObject := object[name].(map[string]any)
 	if given, ok := value.(map[string]any); ok && !dotted { // columns like properties.root_device.serial have become an object
-		return isObject && r.record.Values[field] == nil && r.record.Values[field+"."+member] == nil && isSubset(given, stored)
+		fromParts := r.record.Values[field] == nil && r.record.Values[field+"."+member] == nil
+		return isObject && fromParts && isSubset(given, func(key string) string { return cellText(stored[key]) })
 	} else if !dotted || !isObject || object[member] != nil {
 		return false
 	}

@@ -12,6 +12,7 @@ import (
 	"io"
 	"net/http"
 	"path/filepath"
+	"runtime/debug"
 	"slices"
 	"strings"
 
@@ -99,6 +100,9 @@ maintenance in Ironic, and active ones are adopted without a reboot. See docs/gu
 func (e *enrollment) enroll(c *cobra.Command, a *cmdutil.API, args []string) error {
 	if err := e.checkUpdate(c, args); err != nil {
 		return cmdutil.Usage(err)
+	}
+	if e.update.file != "" {
+		defer debug.SetGCPercent(debug.SetGCPercent(40)) // a whole export is held, and a jump host may have little memory
 	}
 	e.borrowLogin(c, a)
 	records, err := e.records(c.InOrStdin(), args)

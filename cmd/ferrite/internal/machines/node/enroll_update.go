@@ -9,7 +9,6 @@ import (
 	"errors"
 	"fmt"
 	"net/http"
-	"runtime/debug"
 	"slices"
 	"strings"
 	"sync"
@@ -105,18 +104,17 @@ func (e *enrollment) runUpdate(c *cobra.Command, api *client.Client, records []e
 }
 
 func (e *enrollment) planUpdate(c *cobra.Command, api *client.Client, records []enroll.Record, defaults map[string]any) (*enroll.Update, error) {
-	defer debug.SetGCPercent(debug.SetGCPercent(40)) // nearly all that is read stays, and a jump host may have little memory
 	stop := ui.UnlessStopped(ui.QuietWait, func() {
 		fmt.Fprintf(c.ErrOrStderr(), "comparing %s with the enrolled nodes\n", prose.Count(len(records), "row"))
 	})
-	nodes, err := storedNodes(c.Context(), api, records, defaults)
+	options := enroll.UpdateOptions{Defaults: defaults, ClearEmpty: e.update.clearEmpty, Cards: install.Cards(c.Context(), api)}
+	options.Drivers = clusterCatalog(c.Context(), api, e.driver)
+	options.Allow = e.update.risks()
+	nodes, err := storedNodes(c.Context(), api, records, options)
 	if err != nil {
 		stop()
 		return nil, cmdutil.Explain(err, e.API)
 	}
-	options := enroll.UpdateOptions{Defaults: defaults, ClearEmpty: e.update.clearEmpty, Cards: install.Cards(c.Context(), api)}
-	options.Drivers = clusterCatalog(c.Context(), api, e.driver)
-	options.Allow = e.update.risks()
 	plan, err := enroll.PlanUpdate(records, nodes, options)
 	if stop(); err != nil {
 		return nil, refusedInput(c, err)
@@ -130,50 +128,40 @@ func (e *enrollment) planUpdate(c *cobra.Command, api *client.Client, records []
 	return plan, err
 }
 
-// storedNodes reads all nodes with what the records can be compared with.
-func storedNodes(ctx context.Context, api *client.Client, records []enroll.Record, defaults map[string]any) (nodes []*enroll.Stored, err error) {
-	reading := enroll.ReadingFor(records, defaults)
-	var ports map[string][]map[string]any
+// storedNodes reads all nodes with what the records can be compared with, and passes them through a sieve.
+func storedNodes(ctx context.Context, api *client.Client, records []enroll.Record, options enroll.UpdateOptions) (nodes []*enroll.Stored, err error) {
+	reading := enroll.ReadingFor(records, options.Defaults)
+	var ports map[string][]enroll.StoredPort
 	if len(reading.Ports) > 0 {
-		if ports, err = portsByNode(ctx, api, reading.Ports, withoutNulls); err != nil {
+		if ports, err = portsByNode(ctx, api, reading.Ports, enroll.NewStoredPort); err != nil {
 			return nil, err
 		}
 	}
-	byUUID := map[string]*enroll.Stored{}
+	fleet, fleetErr := api.Fleet(ctx, client.FleetQuery{Fields: reading.Hardware})
+	inFleet := map[string]int{}
+	if fleetErr == nil {
+		for i, id := range fleet.UUIDs {
+			inFleet[id] = i
+		}
+	} else if client.Status(fleetErr) == http.StatusForbidden { // the hardware is then not known
+		fleetErr = nil
+	}
+
+	sieve := enroll.NewSieve(records, options)
 	err = eachObject(ctx, api, "nodes", client.Query{Fields: reading.Nodes, Filter: map[string]string{"include_children": "true"}}, func(fields map[string]any) error {
 		n := enroll.NewStored(fields)
 		n.SetPorts(ports[n.UUID])
-		nodes, byUUID[n.UUID] = append(nodes, n), n
-		return nil
-	})
-	if err != nil {
-		return nil, err
-	}
-	fleet, err := api.Fleet(ctx, client.FleetQuery{Fields: reading.Hardware})
-	if client.Status(err) == http.StatusForbidden { // the hardware is then not known
-		return nodes, nil
-	} else if err != nil {
-		return nil, err
-	}
-	for column, values := range fleet.Columns {
-		for i, id := range fleet.UUIDs {
-			if n := byUUID[id]; n != nil {
+		delete(ports, n.UUID)
+		if i, known := inFleet[n.UUID]; known {
+			for column, values := range fleet.Columns {
 				n.Fields[column] = values[i]
 			}
 		}
-	}
-	return nodes, nil
-}
-
-// withoutNulls returns a smaller copy of a port.
-func withoutNulls(port map[string]any) map[string]any {
-	kept := map[string]any{}
-	for field, value := range port {
-		if value != nil && field != "links" {
-			kept[field] = value
-		}
-	}
-	return kept
+		sieve.Pass(n)
+		nodes = append(nodes, n)
+		return fleetErr
+	})
+	return nodes, cmp.Or(err, fleetErr)
 }
 
 func (e *enrollment) applyUpdate(c *cobra.Command, api *client.Client, plan *enroll.Update, report *updateReport) error {

@@ -91,7 +91,11 @@ func (w *changeWriter) send(ctx context.Context, c *enroll.Change, step enroll.S
 		if err != nil {
 			return err
 		}
-		now.SetPorts(ports)
+		stored := make([]enroll.StoredPort, len(ports))
+		for i, port := range ports {
+			stored[i] = enroll.NewStoredPort(port)
+		}
+		now.SetPorts(stored)
 	}
 	q, err := step(now)
 	switch {
