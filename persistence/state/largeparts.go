@@ -159,9 +159,7 @@ func splitHardware(x *inventory.Hardware) []any {
 
 func joinHardware(x *inventory.Hardware, refs []node.Large, from getter) error {
 	var part hardwarePart
-	err := readLarge(from, refs[0], &part)
-	jsonvalue.Settle(part.Inventory)
-	jsonvalue.Settle(part.PluginData)
+	err := decodeLarge(from, refs[0], func(plain []byte) error { return jsonvalue.Decode(plain, &part) })
 	x.Inventory, x.PluginData = part.Inventory, part.PluginData
 	return err
 }
