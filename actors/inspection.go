@@ -152,5 +152,5 @@ func (f *Fleet) callWebhook(s node.StepSpec) (node.Done, bool) {
 
 // portless reports whether a node has no port by which an agent could find it.
 func (f *Fleet) portless(n *node.Node) bool {
-	return !slices.ContainsFunc(persistence.Of[inventory.Port](f.cfg.Store, n.UUID), (*inventory.Port).Identifying)
+	return !slices.ContainsFunc(f.cfg.Store.PortAddresses(n.UUID), func(mac string) bool { return !inventory.SharedMAC(mac) })
 }

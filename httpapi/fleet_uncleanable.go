@@ -11,6 +11,7 @@ import (
 	"ferrite/httpapi/internal/openapi"
 	"ferrite/httpapi/internal/ops"
 	"ferrite/httpapi/policy"
+	"ferrite/internal/host/gcburst"
 	"ferrite/node"
 	"ferrite/node/flowplan"
 )
@@ -58,6 +59,7 @@ func listUncleanable(r *request) error {
 	page := uncleanablePage{Checked: len(nodes), Nodes: []uncleanable{}}
 	if len(nodes) == plansPerPage {
 		page.Marker = nodes[len(nodes)-1].UUID
+		gcburst.Begin()
 	}
 	for _, n := range nodes {
 		if plan := r.s.cfg.Hardware.Plan(n, nextCleaning(n)); len(plan.Problems) > 0 {
