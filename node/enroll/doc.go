@@ -44,6 +44,4 @@
 // The marks of machines in use are read first, because a flag that drops a column must not drop a protection (F4). The same file is read
 // again months later, so an outdated row only warns, even if its machine then stays erasable. Refusing the row would stop scripts, and
 // marking its node again would empty the pool at each run.
-//
-//racelist:sequential
 package enroll
