@@ -32,7 +32,7 @@
 //
 // # Concurrency
 //
-// Nothing is shared.
+// Only a small cache of names is shared, which any goroutine may use.
 //
 // # Failure
 //
