@@ -48,7 +48,8 @@ func onFakeClock(t *testing.T, test func(*testing.T)) {
 	today := time.Now()
 	bubble.Test(t, func(t *testing.T) {
 		time.Sleep(time.Until(today)) // a bubble begins in 2000, but files get their times from the host
-		web := &http.Transport{DialContext: memnet.Use(t).DialContext}
+		// On a fake clock, a request can come at the very instant at which the API closes an idle connection. So the client closes it first.
+		web := &http.Transport{DialContext: memnet.Use(t).DialContext, IdleConnTimeout: 100 * time.Second}
 		http.DefaultTransport, gossipInMemory = web, clustertest.NewGossip()
 		t.Cleanup(func() {
 			web.CloseIdleConnections()

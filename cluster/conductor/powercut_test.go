@@ -219,7 +219,7 @@ func TestAMachineThatKeepsSwitchingItselfOffStaysOff(t *testing.T) { // P14
 			for i := range 3 {
 				r.bmcs.BMC(i).SetPower(false)
 			}
-			time.Sleep(90 * time.Second)
+			time.Sleep(60 * time.Second) // a reading of m1 fails, but too few for a power failure
 			r.bmcs.BMC(1).SetDead(false)
 			r.want(http.StatusAccepted, "DELETE", "nodes/m2/maintenance", "")
 			time.Sleep(5 * time.Minute)
