@@ -45,7 +45,7 @@ func TestBench(t *testing.T) {
 		if out, err := measure(append(strings.Fields(x.args), "--out", dir)...); err != nil {
 			t.Fatalf("bench %s: %v\n%s", x.args, err, out)
 		}
-		kept, _ := filepath.Glob(filepath.Join(dir, "*-"+name+"*.json"))
+		kept, _ := filepath.Glob(filepath.Join(dir, name+"*.json"))
 		if len(kept) != 1 {
 			t.Fatalf("bench %s kept %v", name, kept)
 		}
@@ -76,7 +76,7 @@ func TestBench(t *testing.T) {
 			t.Errorf("bench %s has no row %q with %s:\n%s", name, x.row, x.figure, b)
 		}
 		for _, end := range []string{"svg", "png"} {
-			if got, _ := filepath.Glob(filepath.Join(dir, "*-"+name+"-*."+end)); len(got) != x.charts {
+			if got, _ := filepath.Glob(filepath.Join(dir, name+"-*."+end)); len(got) != x.charts {
 				t.Errorf("bench %s drew %v, wanted %d of %s", name, got, x.charts, end)
 			}
 		}
