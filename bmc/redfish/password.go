@@ -9,6 +9,7 @@ import (
 	"errors"
 	"net/http"
 	"strings"
+	"time"
 
 	"ferrite/bmc"
 	"ferrite/bmc/redfish/resource"
@@ -21,6 +22,9 @@ const (
 	dellPasswordPath      = "Managers/iDRAC.Embedded.1/Oem/Dell/DellAttributes/iDRAC.Embedded.1"
 	dellPasswordAttribute = "Users.2.Password"
 )
+
+// accountKey names the path of the own account among the facts of a client.
+const accountKey = "account"
 
 var errNoAccount = errors.New("the BMC shows no account with the name in redfish_username: check its spelling, or change the password on the BMC itself")
 
@@ -72,28 +76,37 @@ func (m *machine) changePassword(password string) error {
 	if err != nil {
 		return err
 	}
+	m.client.PassOn(password)
 	return m.rejection(answer)
 }
 
-// ownAccount takes the account that the BMC has named, which it may forbid to read, or else searches for it. A user may be forbidden to
-// read the others.
+// ownAccount takes the account that the BMC has named, which it may forbid to read, or else searches for it.
 func (m *machine) ownAccount(named string) (object, error) {
 	if named != "" {
 		return object{"@odata.id": named, "@odata.etag": "*"}, nil
 	}
+	if account, err := m.accountAmong(m.client.Recall(accountKey, time.Time{})); !errors.Is(err, errNoAccount) { // its slot may be reused
+		return account, err
+	}
+
 	service, _ := m.hasty().Get(m.client.AccountService()) // the usual path will do
 	all, err := m.AllPages(cmp.Or(service.Link("Accounts"), strings.TrimSuffix(m.client.AccountService(), "/")+"/Accounts"))
 	if err != nil {
 		return nil, err
 	}
+	return m.accountAmong(all.Links("Members"))
+}
 
-	for _, path := range all.Links("Members") {
+// accountAmong reads accounts until one has the user's name. A user may be forbidden to read the others.
+func (m *machine) accountAmong(paths []string) (object, error) {
+	for _, path := range paths {
 		account, err := m.Get(path)
 		hidden := resource.Status(err) == http.StatusForbidden || resource.Absent(err)
 		switch {
 		case err != nil && !hidden:
 			return nil, err
 		case err == nil && account.Text("UserName") == m.User:
+			m.client.Remember(accountKey, []string{path})
 			return account, nil
 		}
 	}

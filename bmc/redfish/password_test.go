@@ -276,3 +276,34 @@ func TestNeitherPasswordIsQuoted(t *testing.T) {
 		assert.NotContains(t, fmt.Sprint(err), "Old-secret")
 	}
 }
+
+func TestARememberedAccountIsCheckedBeforeItsChange(t *testing.T) {
+	const accounts = "/redfish/v1/Managers/1/AccountService/Accounts"
+	for name, formerSlot := range map[string]int{"reused": http.StatusOK, "deleted": http.StatusNotFound, "hidden": http.StatusForbidden} {
+		var own, changed atomic.Value
+		n := scripted(t, "admin", func(w http.ResponseWriter, r *http.Request) {
+			switch {
+			case r.Method == http.MethodPost:
+				w.Header().Set("X-Auth-Token", "token")
+				w.WriteHeader(http.StatusCreated)
+			case r.Method == http.MethodPatch:
+				changed.Store(r.URL.Path)
+			case r.URL.Path == accounts:
+				fmt.Fprintf(w, `{"Members":[{"@odata.id":%q}]}`, own.Load())
+			case r.URL.Path == own.Load():
+				fmt.Fprint(w, `{"UserName":"admin"}`)
+			case r.URL.Path == accounts+"/2":
+				http.Error(w, `{"UserName":"somebody-else"}`, formerSlot)
+			default:
+				w.WriteHeader(http.StatusForbidden)
+			}
+		})
+		d := newDriver(t)
+		for _, slot := range []string{"/2", "/3"} {
+			own.Store(accounts + slot)
+			require.NoError(t, d.SetPassword(t.Context(), n, newPassword+slot, permit), name)
+			assert.Equal(t, own.Load(), changed.Load(), name)
+			n.DriverInfo["redfish_password"] = newPassword + slot
+		}
+	}
+}

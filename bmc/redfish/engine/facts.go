@@ -78,6 +78,23 @@ func (c *Client) Forget() {
 	c.facts.all = nil
 }
 
+// PassOn gives what is known of the BMC to the client of the account's next password.
+func (c *Client) PassOn(password string) {
+	place := c.place
+	place.Password = password
+	next := c.e.Open(place)
+	defer next.Release()
+	next.service.CompareAndSwap(nil, c.service.Load())
+	next.system.CompareAndSwap(nil, c.system.Load())
+
+	c.facts.mu.Lock()
+	machine, all := c.facts.machine, slices.Clone(c.facts.all)
+	c.facts.mu.Unlock()
+	next.facts.mu.Lock()
+	defer next.facts.mu.Unlock()
+	next.facts.machine, next.facts.all = machine, all
+}
+
 // see notes the machine that a reading has shown.
 func (f *facts) see(shown node.Identity) {
 	f.mu.Lock()
