@@ -129,3 +129,31 @@ func TestEachRequestSurvivesOneMishap(t *testing.T) {
 func occurrences(all []string, s string) int {
 	return len(all) - len(slices.DeleteFunc(slices.Clone(all), func(x string) bool { return x == s }))
 }
+
+func TestThePowerSyncFindsTheSystemOfABusyBMC(t *testing.T) {
+	onFakeClock(t, func(t *testing.T) {
+		r := newRig(t, "ami")
+		delete(r.n.DriverInfo, "redfish_system_id")
+		ok(t, r.bmc.SetFault(simredfish.Busy))
+		h, err := r.handle(), error(nil)
+		for range 5 {
+			if err = poll(h).err; err == nil {
+				break
+			}
+			time.Sleep(time.Minute)
+		}
+		ok(t, err)
+	})
+}
+
+func TestAnErrorHasNoQueryThatWouldBeMasked(t *testing.T) {
+	onFakeClock(t, func(t *testing.T) {
+		r := newRig(t, "dell")
+		h := r.handle()
+		ok(t, poll(h).err)
+		r.bmc.SetMishaps(func(string, string) simredfish.Mishap { return simredfish.Unavailable })
+		err := poll(h).err
+		says(t, err, r.bmc.SystemPath())
+		equal(t, "the masked text", node.MaskURLs(err.Error()), err.Error())
+	})
+}

@@ -106,6 +106,15 @@ func (r *rack) beforeCommand(state node.PowerState) cost {
 	return cost{int(before.Load()), int(before.Load())}
 }
 
+// changePassword proves the old password, changes it and proves the new one, as the rules ask for it.
+func (r *rack) changePassword(n *node.Node, password string) {
+	ctx := bmc.Insist(r.t.Context())
+	require.NoError(r.t, r.Password.LogIn(ctx, n))
+	require.NoError(r.t, r.Password.SetPassword(ctx, n, password, bmctest.Permit{}))
+	n.DriverInfo = node.With(n.DriverInfo, "redfish_password", password)
+	require.NoError(r.t, r.Password.LogIn(ctx, n))
+}
+
 // The order of parallel requests is left to chance, so a limit in a row leaves room for the worst one.
 func TestOperationsTakeFewRequestsInARow(t *testing.T) {
 	vendors := []string{"dell", "hpe", "lenovo", "supermicro", "ami"} // the first three offer $expand
@@ -118,6 +127,8 @@ func TestOperationsTakeFewRequestsInARow(t *testing.T) {
 		"before a power command":      {{1, 1}, {1, 1}, {1, 1}, {1, 1}, {1, 1}},
 		"boot device":                 {{4, 4}, {3, 3}, {5, 5}, {3, 3}, {5, 5}},
 		"attach a medium":             {{6, 6}, {5, 5}, {5, 5}, {4, 4}, {5, 5}},
+		"first change of password":    {{11, 11}, {11, 11}, {11, 11}, {11, 11}, {11, 11}},
+		"later change of password":    {{8, 8}, {8, 8}, {8, 8}, {8, 8}, {8, 8}},
 	}
 	for column, vendor := range vendors {
 		withRack(t, vendor, func(t *testing.T, r *rack) {
@@ -153,6 +164,9 @@ func TestOperationsTakeFewRequestsInARow(t *testing.T) {
 			check("attach a medium", costOf(func() error {
 				return r.Media.AttachMedia(ctx, n, node.MediaCD, "http://images.test/a.iso", bmctest.Permit{})
 			}))
+
+			check("first change of password", r.costOf(0, func() { r.changePassword(n, "Second-secret1") }))
+			check("later change of password", r.costOf(0, func() { r.changePassword(n, "Third-secret1") }))
 		})
 	}
 }
@@ -192,4 +206,17 @@ func TestAVerificationKeepsNothingWithoutItsClosingReading(t *testing.T) { // I2
 		done, _ := expecting.verify()
 		assert.Contains(t, done.ReadErr, "the serial number could not be confirmed") // F6
 	})
+}
+
+func TestABusyBMCIsVerifiedWithoutASystemID(t *testing.T) {
+	for _, vendor := range simredfish.Vendors() {
+		withRack(t, vendor, func(t *testing.T, r *rack) {
+			require.NoError(t, r.server.BMC(0).SetFault(simredfish.Busy))
+			op := r.op(0)
+			delete(op.n.DriverInfo, "redfish_system_id")
+			done, _ := op.verify()
+			require.Empty(t, done.ReadErr)
+			assert.NotNil(t, done.Machine)
+		})
+	}
 }

@@ -80,7 +80,9 @@ func newClient(e *Engine, h *host, p Place) *Client {
 	return c
 }
 
+// url names a resource in a message. It leaves out options like $select, which would be masked there as if they were secrets.
 func (c *Client) url(path string) string {
+	path, _, _ = strings.Cut(path, "?$")
 	if c.place.Plain {
 		return "http://" + c.authority + path
 	}

@@ -222,7 +222,7 @@ func (c Caller) recognizes(system resource.Object) bool {
 // searchSystem reads the list of systems. One that cannot be read may be the caller's machine, so another is then taken only if the
 // caller recognizes it (I2).
 func (c *Client) searchSystem(ctx context.Context, by Caller) (string, error) {
-	all, err := c.Members(ctx, by, c.service.Load().systems)
+	all, err := twiceIfBusy(func() ([]string, error) { return c.Members(ctx, by, c.service.Load().systems) })
 	if err != nil {
 		return "", err
 	}
@@ -253,7 +253,7 @@ func (c *Client) searchSystem(ctx context.Context, by Caller) (string, error) {
 func (c *Client) readHosts(ctx context.Context, by Caller, paths []string) (resettable []resource.Object, unread error) {
 	var bootable []resource.Object
 	for _, path := range paths {
-		o, err := c.Get(ctx, by, path)
+		o, err := twiceIfBusy(func() (resource.Object, error) { return c.Get(ctx, by, path) })
 		switch {
 		case unauthorized(err) || AtLogin(err): // more requests could lock the account
 			return nil, err
@@ -271,6 +271,15 @@ func (c *Client) readHosts(ctx context.Context, by Caller, paths []string) (rese
 		return bootable, nil
 	}
 	return resettable, unread
+}
+
+// twiceIfBusy repeats one reading of a search, unless the BMC has asked for a pause. One that sheds load may never answer all in a row.
+func twiceIfBusy[T any](read func() (T, error)) (T, error) {
+	found, err := read()
+	if resource.Status(err) == http.StatusServiceUnavailable && resource.RetryAfter(err) == 0 && !AtLogin(err) {
+		return read()
+	}
+	return found, err
 }
 
 // ErrSystemCount says that a BMC has no machine or several, and the node names none.
