@@ -22,7 +22,7 @@ import (
 
 const (
 	maxRecords   = 100_000
-	maxFileBytes = 64 << 20
+	maxFileBytes = 512 << 20 // the export of a node with many ports and members has 4 KB
 )
 
 // Record describes one machine as the user wrote it.

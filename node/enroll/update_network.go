@@ -63,11 +63,24 @@ func (r *rowUpdate) comparePorts(given *Machine) (macs []string) {
 
 func isSubset(given map[string]any, stored func(key string) string) bool {
 	for key, value := range given {
-		if cellText(value) != stored(key) {
+		if cellText(value) != stored(key) && !lacksOnlySecrets(value, stored(key)) {
 			return false
 		}
 	}
 	return true
+}
+
+// lacksOnlySecrets reports whether a value is the stored object without secret members, as an export has it.
+func lacksOnlySecrets(value any, stored string) bool {
+	given, isObject := value.(map[string]any)
+	members, err := wire.DecodeObject([]byte(stored))
+	if !isObject || err != nil {
+		return false
+	}
+	maps.DeleteFunc(members, func(key string, member any) bool {
+		return given[key] == nil && (LooksSecret(key) || HoldsSecret(member))
+	})
+	return cellText(given) == cellText(members)
 }
 
 // compareNetwork plans network_data. listed are the MAC addresses of the row, and macs those that the node will have.

@@ -9,6 +9,8 @@ import (
 	"testing"
 
 	"github.com/stretchr/testify/require"
+
+	"ferrite/internal/testkit/slow"
 )
 
 func TestASieveChangesNoPlan(t *testing.T) {
@@ -43,4 +45,32 @@ func TestASieveChangesNoPlan(t *testing.T) {
 		require.Equal(t, whole, sieved)
 		require.Equal(t, rows == equal, settled, rows)
 	}
+}
+
+func TestAPortsSecretsNeedNotBeInTheFile(t *testing.T) {
+	n := NewStored(map[string]any{"uuid": "u", "name": "n", "power_interface": "ipmitool"})
+	extra := map[string]any{"rack": "r1", "row": 7, "snmp_password": "hush", "console": "http://u:hush@h/"}
+	n.SetPorts([]StoredPort{NewStoredPort(map[string]any{"address": "52:54:00:00:00:01", "extra": extra})})
+
+	for members, warnings := range map[string]int{
+		`"rack":"r1","row":7`:                         0,
+		`"rack":"r1","row":7,"snmp_password":"hush"`:  0,
+		`"rack":"r1","row":7,"snmp_password":"other"`: 1,
+		`"rack":"r2","row":7`:                         1,
+		`"rack":"r1"`:                                 1,
+	} {
+		records, err := Mapping{}.Read("f.json", strings.NewReader(`[{"name":"n","ports":[{"address":"52:54:00:00:00:01","extra":{`+members+`}}]}]`))
+		require.NoError(t, err)
+		u, err := PlanUpdate(records, []*Stored{n}, UpdateOptions{Drivers: drivers})
+		require.NoError(t, err)
+		require.Len(t, u.Warnings, warnings, members)
+	}
+}
+
+func TestAFileMayBeAsLargeAsTheExportOfAFleet(t *testing.T) {
+	slow.Costly(t)
+	padding := strings.Repeat(strings.Repeat(" ", 3999)+"\n", 50_000) // 200 MB that are quick to read
+	records, err := Mapping{}.Read("f.csv", strings.NewReader("name\nn1\n"+padding+"n2\n"))
+	require.NoError(t, err)
+	require.Len(t, records, 2)
 }

@@ -8,8 +8,6 @@ import (
 	"slices"
 	"strings"
 
-	"ferrite/internal/text/redact"
-	"ferrite/node"
 	"ferrite/node/enroll"
 )
 
@@ -24,12 +22,12 @@ func (o Omitted) Strip(resource map[string]any) {
 			continue
 		}
 		object, isObject := value.(map[string]any)
-		if isSecretMember(field, value) || !isObject && holdsSecret(value) {
+		if isSecretMember(field, value) || !isObject && enroll.HoldsSecret(value) {
 			o[field] = true
 			delete(resource, field)
 		}
 		for key, member := range object {
-			if enroll.LooksSecret(key) || holdsSecret(member) {
+			if enroll.LooksSecret(key) || enroll.HoldsSecret(member) {
 				o[field+"."+key] = true
 				delete(object, key)
 			}
@@ -44,21 +42,4 @@ func (o Omitted) Names() []string { return slices.Sorted(maps.Keys(o)) }
 func isSecretMember(field string, value any) bool {
 	_, key, isMember := strings.Cut(field, ".")
 	return isMember && value != nil && enroll.LooksSecret(key)
-}
-
-func holdsSecret(value any) bool {
-	switch v := value.(type) {
-	case string:
-		masked := v == node.Masked || strings.Contains(v, node.Masked) && strings.Contains(v, "://")
-		return masked || strings.HasPrefix(v, "** Redacted") || redact.HasURLSecret(v)
-	case []any:
-		return slices.ContainsFunc(v, holdsSecret)
-	case map[string]any:
-		for key, member := range v {
-			if enroll.LooksSecret(key) || holdsSecret(member) {
-				return true
-			}
-		}
-	}
-	return false
 }
