@@ -4,6 +4,7 @@
 package main
 
 import (
+	"context"
 	"os"
 	"path/filepath"
 	"testing"
@@ -23,6 +24,20 @@ func TestRestoreNamesWhatTheSettingsLack(t *testing.T) {
 	require.NoError(t, os.WriteFile("bare.yaml", []byte("name: c7\n"), 0o600))
 	assert.Regexp(t, "^2\n.*--data-dir is missing", transcript("restore b --config bare.yaml"))
 	assert.Regexp(t, "^2\n.*typo.yaml: there is no such file", transcript("restore b --config typo.yaml"))
+}
+
+func TestAnInterruptStopsARestore(t *testing.T) {
+	t.Chdir(t.TempDir())
+	var folder string
+	conductorWithNodes(t, 1, func(c *conductor.Config) { folder = c.DataDir })
+	succeeds(t, "backup b")
+
+	ctx, interrupt := context.WithCancel(t.Context())
+	interrupt()
+	root := newRoot()
+	root.SetArgs([]string{"restore", "b", "--data-dir", "d", "--cluster-key-file", filepath.Join(folder, "cluster.key")})
+	require.ErrorContains(t, root.ExecuteContext(ctx), "interrupted")
+	assert.NoDirExists(t, "d")
 }
 
 func TestRestoreTakesMissingFlagsFromConfig(t *testing.T) {

@@ -43,7 +43,9 @@ type RestoreConfig struct {
 	ProtectAvailable bool
 	// Progress, if set, receives the pairs done and the estimated total in each of the two passes.
 	Progress func(round, done, about int)
-	Logger   *slog.Logger // nil = slog.Default
+	// Interrupted, if set, is asked all the time, and its error ends the restore.
+	Interrupted func() error
+	Logger      *slog.Logger // nil = slog.Default
 }
 
 // Restored is the result of Restore.
@@ -63,7 +65,7 @@ type Restored struct {
 // Restore creates a data folder from a backup (L5): all epochs are raised by 1000, revisions by a billion, earlier notifications are
 // not republished, and nothing that was under way continues (L6).
 // The backup is read through once before anything is written: a wrong key, damage and inconsistent records are refused,
-// and the folder is left as it was. Only a killed process leaves a partial folder; Open refuses it, and a second Restore starts over.
+// and the folder is left as it was, as after an interrupt. Only a killed process leaves a partial folder; Open refuses it, and a second Restore starts over.
 func Restore(from io.ReadSeeker, cfg RestoreConfig) (*Restored, error) {
 	if cfg.Name == "" || len(cfg.Keys) == 0 {
 		return nil, errors.New("a restore needs the conductor's name and its cluster key")
@@ -71,6 +73,9 @@ func Restore(from io.ReadSeeker, cfg RestoreConfig) (*Restored, error) {
 	cfg.Logger = cmp.Or(cfg.Logger, slog.Default())
 	if cfg.Progress == nil {
 		cfg.Progress = func(int, int, int) {}
+	}
+	if cfg.Interrupted == nil {
+		cfg.Interrupted = func() error { return nil }
 	}
 	d := datadir.Folder(cfg.Dir)
 	if err := d.CheckVacant(); err != nil {
@@ -90,7 +95,8 @@ func Restore(from io.ReadSeeker, cfg RestoreConfig) (*Restored, error) {
 		return nil, err
 	}
 	if err := cfg.fill(d, from, checked.large, jobs, out); err != nil {
-		return nil, errors.Join(fmt.Errorf("restoring into %s: %w", cfg.Dir, err), d.Vacate(made))
+		err = cmp.Or(cfg.Interrupted(), fmt.Errorf("restoring into %s: %w", cfg.Dir, err))
+		return nil, errors.Join(err, d.Vacate(made))
 	}
 	return out, nil
 }
@@ -116,7 +122,7 @@ func (cfg RestoreConfig) check(from io.Reader, jobs *openJobs) (*inspection, err
 		i.take(p)
 		jobs.pair(p)
 		cfg.Progress(1, i.pairs, b.Info.Pairs)
-		return nil
+		return cfg.Interrupted()
 	})
 	if err != nil {
 		return nil, err
@@ -173,7 +179,7 @@ func (cfg RestoreConfig) fill(d datadir.Folder, from io.Reader, large *largeChec
 		err = eachDecoded(b, t.codec, func(p pair) error {
 			done++
 			cfg.Progress(2, done, out.Info.Pairs)
-			return t.pair(p, batch.Set)
+			return cmp.Or(t.pair(p, batch.Set), cfg.Interrupted())
 		})
 	}
 	large.awaitOpened()
@@ -243,8 +249,22 @@ func (cfg RestoreConfig) log(d datadir.Folder, store *storage.Badger, t *transpl
 	}
 	v := store.View()
 	defer v.Close()
-	if _, err := state.WriteBackup(sink, v, state.BackupInfo{Keys: t.codec.Ring.Fingerprints()[:1], Pairs: t.pairs}); err != nil {
+	info := state.BackupInfo{Keys: t.codec.Ring.Fingerprints()[:1], Pairs: t.pairs}
+	if _, err := state.WriteBackup(interruptible{sink, cfg.Interrupted}, v, info); err != nil {
 		return errors.Join(err, sink.Cancel())
 	}
 	return sink.Close()
+}
+
+// interruptible is a writer that fails after an interrupt.
+type interruptible struct {
+	to          io.Writer
+	interrupted func() error
+}
+
+func (w interruptible) Write(p []byte) (int, error) {
+	if err := w.interrupted(); err != nil {
+		return 0, err
+	}
+	return w.to.Write(p)
 }

@@ -177,6 +177,30 @@ func TestRestoreRefuses(t *testing.T) {
 	}
 }
 
+func TestAnInterruptedRestoreLeavesNothing(t *testing.T) {
+	data, interrupt := storetest.Backup(t, filled(t, t.TempDir(), 3)), errors.New("interrupted")
+	for _, phase := range []string{"checking", "restoring", "snapshot"} {
+		dir, round, late := t.TempDir(), 0, 0
+		reached := func() bool {
+			_, err := os.Stat(filepath.Join(dir, "snapshots"))
+			return map[string]bool{"checking": round >= 1, "restoring": round >= 2, "snapshot": err == nil}[phase]
+		}
+		_, err := Restore(bytes.NewReader(data), RestoreConfig{
+			Dir: dir, Name: "c2", Keys: [][]byte{storetest.GoldenKey},
+			Progress: func(r, _, _ int) {
+				if reached() {
+					late++
+				}
+				round = r
+			},
+			Interrupted: func() error { return map[bool]error{true: interrupt}[reached()] },
+		})
+		if left, _ := os.ReadDir(dir); !errors.Is(err, interrupt) || len(left)+late > 0 {
+			t.Errorf("%s: the error is %v after %d more records, and the folder holds %v", phase, err, late, left)
+		}
+	}
+}
+
 // A folder that is not empty is never restored into; one whose restore was killed is not opened, and can be done again.
 func TestRestoreFolders(t *testing.T) {
 	s := filled(t, t.TempDir(), 3)

@@ -131,6 +131,12 @@ func restore(c *cobra.Command, file string, to restoreFlags) error {
 		}
 		step(done, about)
 	}
+	cfg.Interrupted = func() error {
+		if c.Context().Err() != nil {
+			return errors.New("the command was interrupted; repeat it to start over")
+		}
+		return nil
+	}
 	out, err := conductor.RestoreWith(f, cfg)
 	finish()
 	if err != nil {
