@@ -4,6 +4,7 @@
 package sweep
 
 import (
+	"cmp"
 	"context"
 	"hash/fnv"
 	"math/rand/v2"
@@ -44,10 +45,9 @@ func shortened(interval time.Duration) time.Duration { return max(1, interval*15
 
 // tickOf returns the time between two slots of the wheel.
 func tickOf(s Settings) time.Duration {
-	if s.Interval <= 0 {
-		s.Interval = s.Recovery // recovery runs without power sync
-	}
-	return max(shortened(s.Interval)/roundTicks, minTick)
+	// Recovery runs without power sync. Without both, the wheel still has machines identified and passwords proven.
+	interval := cmp.Or(s.Interval, s.Recovery, usualRecovery)
+	return max(shortened(interval)/roundTicks, minTick)
 }
 
 func phaseOf(uuid string) uint16 {

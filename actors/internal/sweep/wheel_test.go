@@ -188,3 +188,13 @@ func TestRedfishNodesDemandNothingOfIPMI(t *testing.T) {
 	require.Equal(t, 2, b.s.Demand().Nodes)
 	require.Equal(t, map[string]int{"192.0.2.0/24": 2}, b.s.Demand().Subnets)
 }
+
+func TestASweepWithoutIntervalsRests(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
+		s := standing(t, 20, 0, 0)
+		ctx, stop := context.WithTimeout(t.Context(), time.Minute)
+		defer stop()
+		s.turnWheel(ctx)
+		require.Less(t, s.now, uint64(roundTicks), "the wheel has visited nodes several times in a minute")
+	})
+}
