@@ -186,10 +186,10 @@ func TestDeploymentBySelector(t *testing.T) {
 
 func TestImageCommands(t *testing.T) {
 	conductorWithNodes(t, 1)
-	succeeds(t, "image create os file:///a.raw")
+	assert.Contains(t, succeeds(t, "image create os file:///a.raw --replace"), "added: os\n")
 	succeeds(t, "image create os file:///a.raw")
 	assert.Regexp(t, "^1\n.*--replace", transcript("image create os file:///b.raw"))
-	succeeds(t, "image create os file:///b.raw --replace")
+	assert.Contains(t, succeeds(t, "image create os file:///b.raw --replace"), "replaced: os\n")
 	assert.Regexp(t, `\nos .* off +file:///b.raw\n$`, succeeds(t, "image list"))
 	assert.Contains(t, transcript("node deploy n1 --image os"), `"fake", which writes nothing`)
 	assert.Regexp(t, "^2\n.*is empty", transcript("node deploy n1 --image os --root-disk="))

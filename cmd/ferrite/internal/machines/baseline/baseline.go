@@ -109,12 +109,16 @@ func newCreate(a *cmdutil.API) *cobra.Command {
 			if err != nil {
 				return err
 			}
+			outcome := "added"
+			if _, err := api.Baseline(c.Context(), b.Name); err == nil && replace {
+				outcome = "replaced"
+			}
 			if err := api.AddBaseline(c.Context(), b, replace); client.Status(err) == http.StatusConflict {
 				return fmt.Errorf("another baseline is named %s: use --replace, or another name", b.Name)
 			} else if err != nil {
 				return explain(err, a)
 			}
-			fmt.Fprintf(c.OutOrStdout(), "added: %s\n", b.Name)
+			fmt.Fprintf(c.OutOrStdout(), "%s: %s\n", outcome, b.Name)
 			batch.WarnOfUnknownExclusions(c, a, b.Selector)
 			if report, err := api.Drift(c.Context(), b.Name, "*"); err == nil { // the baseline is stored, whatever becomes of this
 				review(c.ErrOrStderr(), report.Baselines[0])

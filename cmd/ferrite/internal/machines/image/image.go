@@ -5,9 +5,11 @@ package image
 
 import (
 	"cmp"
+	"context"
 	"errors"
 	"fmt"
 	"net/http"
+	"slices"
 
 	"github.com/spf13/cobra"
 
@@ -56,12 +58,16 @@ with --replace.`,
 			if err != nil {
 				return err
 			}
+			outcome := "added"
+			if replace && exists(c.Context(), api, image.Name) {
+				outcome = "replaced"
+			}
 			if err := api.AddImage(c.Context(), image, replace); client.Status(err) == http.StatusConflict {
 				return fmt.Errorf("another image is named %s: use --replace, or another name", image.Name)
 			} else if err != nil {
 				return explain(err, a)
 			}
-			fmt.Fprintf(c.OutOrStdout(), "added: %s\n", image.Name)
+			fmt.Fprintf(c.OutOrStdout(), "%s: %s\n", outcome, image.Name)
 			return nil
 		}),
 	}
@@ -70,6 +76,11 @@ with --replace.`,
 	c.Flags().StringVar(&user, "ssh-user", "", "the image's default account, for the ssh command that a deployment prints")
 	c.Flags().BoolVar(&replace, "replace", false, "replace another image with this name")
 	return c
+}
+
+func exists(ctx context.Context, api *client.Client, name string) bool {
+	list, err := api.Images(ctx)
+	return err == nil && slices.ContainsFunc(list.Images, func(i client.ListedImage) bool { return i.Name == name })
 }
 
 func newList(a *cmdutil.API) *cobra.Command {
