@@ -23,6 +23,7 @@ import (
 const (
 	maxRecords   = 100_000
 	maxFileBytes = 512 << 20 // the export of a node with many ports and members has 4 KB
+	maxYAMLBytes = 64 << 20  // its parser holds a tree of many times the size
 )
 
 // Record describes one machine as the user wrote it.

@@ -73,4 +73,7 @@ func TestAFileMayBeAsLargeAsTheExportOfAFleet(t *testing.T) {
 	records, err := Mapping{}.Read("f.csv", strings.NewReader("name\nn1\n"+padding+"n2\n"))
 	require.NoError(t, err)
 	require.Len(t, records, 2)
+
+	_, err = Mapping{}.Read("f.yaml", strings.NewReader("- name: n1\n"+padding[:maxYAMLBytes]))
+	require.ErrorContains(t, err, "or use CSV")
 }

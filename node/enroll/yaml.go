@@ -30,6 +30,9 @@ var (
 
 // parseYAML reads the entries of all documents of a YAML or JSON file.
 func parseYAML(file string, text []byte) (*listing, error) {
+	if len(text) > maxYAMLBytes {
+		return nil, fmt.Errorf("wanted at most %d MB of YAML or JSON: split the file, or use CSV", maxYAMLBytes>>20)
+	}
 	l := &listing{}
 	text, isJSON := jsonAsYAML(text)
 	for documents := yaml.NewDecoder(bytes.NewReader(text)); ; {
