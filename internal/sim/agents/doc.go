@@ -19,7 +19,7 @@
 // commands of sections 4 and 5, with their pitfalls. A disk that an image was written to boots without an agent, and so does an iSCSI
 // volume that the script attaches with "sanhook". Control API: GET and PUT /bmcs/{i}/agent.
 //
-// With Config.Link, machines that boot from the network download their kernels, ramdisks and images through one shared [Link].
+// With Config.Link, machines download their kernels, ramdisks and images, also those on a CD, through one shared [Link].
 //
 // A kernel with the parameter inst.ks or inst.stage2 is an installer, which follows a kickstart file.
 //
