@@ -98,3 +98,22 @@ func TestNoMoreNodesOfDriverProgramsThanUsualAreUnderWay(t *testing.T) {
 		assert.Equal(t, []string{"a", Programs}, ordered)
 	}
 }
+
+func TestMachinesThatWaitInVainForTheirRamdisksNarrowTheWindow(t *testing.T) {
+	for _, c := range []struct {
+		stage  node.BootStage
+		waits  time.Duration
+		places int
+	}{{node.BootRamdisk, 30 * time.Minute, Booting / 2}, {node.BootRamdisk, time.Minute, Booting}, {node.BootScript, 30 * time.Minute, Booting}} {
+		synctest.Test(t, func(t *testing.T) {
+			w := NewWindow(Booting, func() int { return 1 })
+			for range Booting {
+				d := Delivery{Window: w}
+				d.Saw(&node.Node{Paused: &node.Intent{Seen: node.Sign{Stage: c.stage}}})
+				time.Sleep(c.waits)
+				d.End()
+			}
+			assert.Equal(t, c.places, w.Places(), c)
+		})
+	}
+}

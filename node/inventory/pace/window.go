@@ -51,6 +51,7 @@ type Delivery struct {
 
 	boots, writes, wrote bool
 	load                 time.Duration // 0 = unknown, or it has been counted
+	loadsSince           time.Time     // of the request for the ramdisk; zero = there was none, or the lookup has followed
 }
 
 // Saw takes a version of the node from during its operation.
@@ -64,6 +65,11 @@ func (d *Delivery) Saw(n *node.Node) {
 		d.load = n.AgentStart
 	}
 	d.boots = !hasLookedUp
+	if op.Seen.Stage != node.BootRamdisk {
+		d.loadsSince = time.Time{}
+	} else if d.loadsSince.IsZero() {
+		d.loadsSince = time.Now()
+	}
 	d.setWrites(node.Text(n.DeployStep["step"]) == "write_image")
 	if erases(n.ProvisionState, n.CleanStep) {
 		d.End()
@@ -76,7 +82,10 @@ func (d *Delivery) End() {
 	if d.load > 0 {
 		d.Window.move(d.load, d.wrote)
 		d.load = 0
+	} else if !d.loadsSince.IsZero() && time.Since(d.loadsSince) > slowLoad {
+		d.Window.narrow()
 	}
+	d.loadsSince = time.Time{}
 }
 
 func (d *Delivery) setWrites(writes bool) {
@@ -93,6 +102,14 @@ func (d *Delivery) setWrites(writes bool) {
 	} else {
 		w.writing--
 	}
+}
+
+// narrow takes a machine that has waited in vain for its ramdisk. If another server sends that, all machines of a window may time out
+// together, and no load time would keep the next ones from doing the same.
+func (w *Window) narrow() {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	w.places = max(Usual, w.places-0.5)
 }
 
 // move takes the load time of a machine that leaves. The effect shows only after the next machines' firmware, so there is a range in
