@@ -409,7 +409,7 @@ func (a *nodeActor) step(meta node.Meta, m node.Msg) (node.Decision, error) {
 		env.Facts.Kin = kin{a.f} // a new node may have another's outlet
 	}
 	if _, ok := m.(node.Activated); ok {
-		env.Facts.Outdated = a.f.outdated(a.n)
+		env.Facts.Outdated, env.Facts.LostConductors = a.f.outdated(a.n), a.f.losses.during(a.n)
 	}
 	env.Facts.Skipped = wallclock.Skipped
 	env.Facts.ServedSince = env.Now.Add(-time.Since(a.seat.since))

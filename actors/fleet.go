@@ -70,8 +70,8 @@ type Fleet struct {
 	stats     counters
 	times     latency.Table
 
-	members        atomic.Pointer[[]node.Owner] // see hasLostMember
-	earlyQuestions *rate.Limiter                // see askAgent
+	losses         losses
+	earlyQuestions *rate.Limiter // see askAgent
 
 	unsummarized nodeSet // see restoreSummaries
 }

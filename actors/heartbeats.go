@@ -5,7 +5,6 @@ package actors
 
 import (
 	"math/rand/v2"
-	"slices"
 	"sync/atomic"
 	"time"
 
@@ -107,13 +106,6 @@ func (b *heartbeats) arrived() {
 func (b *heartbeats) doubt() {
 	b.arrive = false
 	b.askIn(b.firstPause())
-}
-
-// hasLostMember reports whether a conductor has gone since the last call.
-func (f *Fleet) hasLostMember() bool {
-	now := f.cfg.Members()
-	before := f.members.Swap(&now)
-	return before != nil && slices.ContainsFunc(*before, func(o node.Owner) bool { return !slices.Contains(now, o) })
 }
 
 // askAgent asks the node's agent whether it runs. That only reads, and needs no permit.

@@ -23,7 +23,7 @@ func (f *Fleet) Reconcile() int {
 // Rebalance is like Reconcile, but also returns how many nodes were asked to leave. They leave once they are idle.
 func (f *Fleet) Rebalance() (gained, left int) {
 	var missing, asked, withAgents []string
-	hasLost := f.hasLostMember()
+	hasLost := f.losses.note(f.cfg.Members(), f.cfg.Clock())
 	trust := f.cfg.Doubts.Trust() // it reads the clock
 	f.cfg.Store.Nodes(nil, func(n *node.Node) bool {
 		wanted, here := f.cfg.Wanted(n), f.seatOf(n.UUID) != nil

@@ -80,6 +80,7 @@ type Facts struct {
 	PowerTargets      []PowerState    // targets that the power interface takes
 	PowerSync         bool            // the driver takes part in the power sync
 	NoMachine         bool            // the driver has no machine: its power state is the recorded one
+	LostConductors    []string        // Activated: those that have gone during the paused operation, and have not returned
 	Outdated          bool            // Activated: the record is from before a recovery of the log, which may have lost later changes (L6)
 	Trust             Trust           // L6: what is known about the age of the log
 	Unconfirmed       bool            // L6: no reading has matched the record since a recent start that no running peer has confirmed

@@ -90,7 +90,8 @@ func (s *step) waited(p *node.Intent) (node.Decision, error) {
 		return s.revive("it was not heard " + s.env.Policy.BootRetry.String() + " after the machine was switched on")
 	}
 	n.AgentStart = 0 // the next attempt gets the full time
-	return s.failFlow("", "Timeout reached while waiting for %s (phase %q) since %s: %s.", p.Waits, placeOf(p), p.Phased.UTC().Format(time.RFC3339), s.lastSign(p))
+	return s.failFlow("", "Timeout reached while waiting for %s (phase %q) since %s: %s.%s",
+		p.Waits, placeOf(p), p.Phased.UTC().Format(time.RFC3339), s.lastSign(p), lostConductorHint(n, s.env.Facts.LostConductors))
 }
 
 // waitAgain gives a paused operation its full time, and polls its step.

@@ -6,6 +6,7 @@ package rules
 import (
 	"cmp"
 	"fmt"
+	"strings"
 	"time"
 
 	"ferrite/node"
@@ -56,6 +57,17 @@ func (s *step) lookedUp() {
 		s.n.AgentStart = max(s.env.Since(i.Seen.At), 0)
 		s.saw(node.Sign{Stage: node.BootLookup, From: i.Seen.From, At: s.env.Now})
 	}
+}
+
+// lostConductorHint names the conductors whose loss may be why an agent was never heard; "" = there are none. No record says which
+// address a machine was given, nor whether that leads to a balancer.
+func lostConductorHint(n *node.Node, lost []string) string {
+	isUnheard := n.Paused.Waits == node.WaitAgent && n.DriverInternalInfo[node.AgentURLKey] == nil
+	if !isUnheard || len(lost) == 0 {
+		return ""
+	}
+	return fmt.Sprintf(" Conductor %s was lost meanwhile, and the machine may know only that address. If so, repeat the operation, "+
+		"and name a load balancer or a floating address in agent_api_url and boot_url.", strings.Join(lost, " or "))
 }
 
 // lastSign says what was last seen of the machine, and what to check.
