@@ -41,7 +41,9 @@ type BootProgress struct {
 	From  string
 	Ago   time.Duration // a duration, because conductors' clocks are not compared
 
-	Loading bool `json:",omitzero"` // the machine at From still downloads its ramdisk; it comes without a Stage
+	Loading bool `json:",omitzero"` // the machine at From still downloads its ramdisk, or its CD is being read; it comes without a Stage
+
+	Redirected bool `json:",omitzero"` // another server sends the ramdisk, so no Loading will follow
 
 	Failure string `json:",omitzero"` // see Sign; with it, the other fields are ignored
 
@@ -58,6 +60,11 @@ func (BootProgress) Handling() Handling { return Handling{Free: true} }
 func (n *Node) Awaits(stage BootStage) bool {
 	i := cmp.Or(n.Paused, n.Intent)
 	return n.BootsAgent() && stage > i.Seen.Stage && n.DriverInternalInfo[AgentTokenKey] == nil
+}
+
+// BootsFromCD reports whether the node boots its agent from a virtual CD, and has not yet heard from it.
+func (n *Node) BootsFromCD() bool {
+	return n.BootsAgent() && cmp.Or(n.Paused, n.Intent).Media && n.DriverInternalInfo[AgentURLKey] == nil
 }
 
 // AwaitsBootFile reports whether the agent's ramdisk has not been served in this boot, and no reason for that is known.

@@ -9,7 +9,7 @@
 //	go http.Serve(listener, s.Handler())
 //	url, err := s.ImageURL(n, img) // for the node's agent
 //
-// The server keeps nothing per node but a count of what was read of an installer's CD, so any conductor answers a URL that another one has signed.
+// The server keeps nothing per node but what was read of a CD that boots, so any conductor answers a URL that another one has signed.
 //
 // # Rules that the manual leaves out
 //

@@ -146,7 +146,7 @@ func (s *Server) Open(ctx context.Context, uuid string, part boot.Part, client b
 		err = s.checkKernel(n, f, client.Arch)
 	}
 	if err == nil && part == boot.Initrd && uuid != unknownMachine { // the agent's time to start does not include the download
-		s.noteProgress(n, node.BootRamdisk, from)
+		s.noteProgress(n, node.BootProgress{Stage: node.BootRamdisk, From: from, Redirected: f.URL != ""})
 		s.followDownload(n, f, from)
 	}
 	return f, err

@@ -223,5 +223,5 @@ func (s *Server) serveISO(w http.ResponseWriter, r *http.Request) {
 	defer cd.Close()
 	w.Header().Set("Content-Type", "application/octet-stream")
 	w.Header().Set("Cache-Control", "no-store")
-	http.ServeContent(w, r, "", time.Time{}, cd)
+	http.ServeContent(w, r, "", time.Time{}, s.followCD(n, cd))
 }

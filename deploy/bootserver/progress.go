@@ -6,11 +6,8 @@ package bootserver
 import (
 	"cmp"
 	"context"
-	"io"
-	"os"
 	"time"
 
-	"ferrite/deploy/boot"
 	"ferrite/node"
 	"ferrite/node/inventory"
 )
@@ -23,9 +20,6 @@ const nextCardTime = 10 * time.Second
 
 // promptReportTime is how long a report may hold up the answer to a machine.
 const promptReportTime = 5 * time.Second
-
-// downloadPause is the time between two reports that a download goes on.
-const downloadPause = time.Minute
 
 type progressKey struct {
 	uuid  string
@@ -44,39 +38,14 @@ func (s *Server) noteScript(ctx context.Context, n *node.Node, from string) {
 		}
 		s.Logger.Warn("the fetch of a boot script is not recorded, so fast track may not keep this agent", "node", n.UUID, "error", err)
 	}
-	s.noteProgress(n, node.BootScript, from)
+	s.noteProgress(n, node.BootProgress{Stage: node.BootScript, From: from})
 }
 
 // noteProgress reports to the node's owner how far the machine has come, late and at best effort. After a lost report, a timeout counts
 // from the sign before it and has a less exact text, and seeksMachine holds for longer. No decision may need this report: see noteScript.
-func (s *Server) noteProgress(n *node.Node, stage node.BootStage, from string) {
-	isNews := func(n *node.Node) bool { return n.Awaits(stage) }
-	s.reportAfter(progressDelay, n, node.BootProgress{Stage: stage, From: from, Ago: progressDelay}, isNews)
-}
-
-// followDownload reports for as long as a machine takes bytes of its ramdisk, so that it does not time out on a slow link. Only the
-// first download of a boot counts, which keeps a machine in a boot loop from extending its deadline.
-func (s *Server) followDownload(n *node.Node, f boot.File, from string) {
-	file, isServed := f.Content.(*os.File)
-	if s.Do == nil || !isServed || !n.Awaits(node.BootRamdisk) {
-		return
-	}
-	var look func(uuid string, before int64)
-	look = func(uuid string, before int64) {
-		time.AfterFunc(downloadPause, func() {
-			sent, err := file.Seek(0, io.SeekCurrent) // a wrapper that counts would cost the kernel's sendfile
-			if err != nil {                           // the request has ended, and closed the file
-				return
-			}
-			look(uuid, sent)
-			if sent > before {
-				ctx, cancel := context.WithTimeout(context.Background(), 10*time.Second)
-				defer cancel()
-				_, _ = s.Do(ctx, uuid, node.Meta{}, node.BootProgress{Loading: true, From: from})
-			}
-		})
-	}
-	look(n.UUID, 0)
+func (s *Server) noteProgress(n *node.Node, report node.BootProgress) {
+	report.Ago = progressDelay
+	s.reportAfter(progressDelay, n, report, func(n *node.Node) bool { return n.Awaits(report.Stage) })
 }
 
 // noteDisabledPort reports a card that was passed over, unless another card of its node is served soon.

@@ -86,6 +86,7 @@ type Server struct {
 	Do func(ctx context.Context, uuid string, meta node.Meta, m node.Msg) (any, error)
 
 	progress    sync.Map // progressKey of the reports that are pending
+	cds         sync.Map // *cdReads by the UUIDs of the nodes that boot from a CD
 	prefetching sync.Map // URLs of the ramdisks that prefetch waits for
 }
 

@@ -27,8 +27,11 @@ func (s *step) onBootProgress(m node.BootProgress) (node.Decision, error) {
 	case m.Failure != "" && s.n.AwaitsBootFile():
 		i.Seen.Failure = m.Failure
 	case m.Failure == "" && s.n.Awaits(m.Stage):
+		if m.Redirected { // the download is not seen, and may take far longer than the last one
+			s.n.AgentStart = 0
+		}
 		s.saw(node.Sign{Stage: m.Stage, From: m.From, At: s.env.Now.Add(-m.Ago), Failure: i.Seen.Failure})
-	case m.Loading && loadsRamdisk(s.n, m.From):
+	case m.Loading && (loadsRamdisk(s.n, m.From) || loadsCD(s.n)):
 		s.wait(s.n.Paused)
 	default:
 		return node.Decision{}, nil
@@ -42,6 +45,11 @@ func loadsRamdisk(n *node.Node, from string) bool {
 		return false
 	}
 	return n.Paused.Seen.Stage == node.BootRamdisk && from != "" && from == n.Paused.Seen.From
+}
+
+// loadsCD reports whether a node waits for the agent on its CD. The CD's URL is secret, so the reader's address does not matter.
+func loadsCD(n *node.Node) bool {
+	return n.Paused != nil && n.Paused.Waits == node.WaitAgent && n.BootsFromCD()
 }
 
 func (s *step) saw(sign node.Sign) {
@@ -92,7 +100,7 @@ func (s *step) lastSign(p *node.Intent) string {
 	case p.Waits == node.WaitTime:
 		return `no agent runs, so no heartbeat can end the step: give it "seconds"`
 	case p.Media:
-		return "no sign of life " + since(p.Phased) + " after power on with a virtual CD: check that the BMC reaches the ISO image, and the machine the API"
+		return "no heartbeat " + since(p.Phased) + " after power on with a virtual CD: check that the BMC reaches the ISO image, and the machine the API"
 	case info[node.AgentTokenKey] != nil && info["agent_secret_token_pregenerated"] != true:
 		return "the agent has looked its node up, but sent no heartbeat: check its log on the machine's console"
 	case p.Seen.Stage >= node.BootRamdisk:
