@@ -165,9 +165,41 @@ func TestReleasedFolderOfVersion7OpensAndRises(t *testing.T) { // L1
 	}
 
 	must(t, "The cluster version is now 8", "cluster", "raise-version", "--yes", "--api", s.api)
+	dockKeepsItsOpenWork(t, s, key)
 	s.p.kill()
 	assert.Contains(t, folderFormat(t, folder), `{"format":7}`)
 	must(t, "is in order", "verify", folder)
+}
+
+func dockKeepsItsOpenWork(t *testing.T, s *site, key string) {
+	for _, name := range []string{"pw-sent", "pw-waits"} {
+		assert.Subset(t, s.node(name)["driver_internal_info"], map[string]any{"bmc_login_change": "running"}, name)
+	}
+	assert.Contains(t, fmt.Sprint(s.node("moving")["driver_internal_info"]), "former_root_device:map[serial:moving-ROOT]")
+
+	const job = "70b00000-0000-4000-8000-0000000000"
+	for id, counts := range map[string]map[string]any{"10": {"pending": 1.}, "11": {"pending": 1.}, "12": {"total": 66., "succeeded": 2., "pending": 0.}} {
+		assert.Subset(t, s.expect(http.StatusOK, "GET", "/v1/x/bulk/"+job+id, nil)["counts"], counts, id)
+	}
+	must(t, "", "job", "cancel", job+"11", "--api", s.api)
+	must(t, "", "job", "retry", job+"11", "--yes", "--api", s.api)
+	s.await("ticket2", map[string]any{"maintenance_reason": "DIMM, ticket 1"})
+
+	backup := filepath.Join(t.TempDir(), "backup")
+	must(t, "", "backup", backup, "--api", s.api)
+	nodes := nodesOfBackup(t, backup, key)
+	assert.True(t, nodes["card"].OffWithParent)
+	assert.False(t, nodes["spare-card"].OffWithParent)
+}
+
+// A site can recover its BMCs' passwords only as long as its key gives the same ones.
+func TestReleasedKeyGivesTheSamePasswords(t *testing.T) {
+	t.Parallel()
+	key := filepath.Join(t.TempDir(), "key")
+	require.NoError(t, os.WriteFile(key, []byte("cSMgtU7nTTlhDYU82QudRo7FmXS97ejy84KQ09XHnZ0=\n"), 0o600))
+
+	out := must(t, "key: 1f79ecca9a76", "bmc", "password", "pw-ipmi,pw-redfish", "--key-file", key)
+	assert.Contains(t, out, "pw-ipmi,Tf9jd0-AL2rh3HC\npw-redfish,Hq5VL3-pR3wh7SW\n")
 }
 
 // outlets is the device behind the released driver programs. Each outlet is off at first, and keeps what is written to it.

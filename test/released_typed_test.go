@@ -19,9 +19,17 @@ import (
 	"ferrite/persistence/state"
 )
 
-// typedNodesIn returns the nodes of a backup that have typed fields, by name. It requires of every node that its fields give back the
-// keys and values that the backup has.
+// typedNodesIn returns the nodes of a backup that have typed fields, by name.
 func typedNodesIn(t *testing.T, backup, keyFile string) map[string]*node.Node {
+	t.Helper()
+	nodes := nodesOfBackup(t, backup, keyFile)
+	maps.DeleteFunc(nodes, func(_ string, n *node.Node) bool { return !n.HasTypedInfo() })
+	return nodes
+}
+
+// nodesOfBackup returns the nodes of a backup by name. It requires of every node that its fields give back the keys and values that
+// the backup has.
+func nodesOfBackup(t *testing.T, backup, keyFile string) map[string]*node.Node {
 	t.Helper()
 	keys, err := clusterkey.ReadAll(keyFile)
 	require.NoError(t, err)
@@ -44,9 +52,7 @@ func typedNodesIn(t *testing.T, backup, keyFile string) map[string]*node.Node {
 		stored := n.InternalInfo()
 		n.ShownInfo = nil
 		require.Equal(t, stored, n.InternalInfo(), n.Name)
-		if n.HasTypedInfo() {
-			nodes[n.Name] = n
-		}
+		nodes[n.Name] = n
 		return nil
 	})
 	require.NoError(t, err)
