@@ -116,6 +116,10 @@ func (b *BMC) pciDevices() []string {
 
 func (b *BMC) hardware() sim.Hardware { return b.s.fleet.Hardware(b.index) }
 
+// rebranded reports whether the system shows another brand than its BMC's. The service root then names the BMC's maker, as newer
+// Supermicros do, because no client could tell otherwise which vendor's quirks it meets.
+func (b *BMC) rebranded() bool { return b.hardware().Vendor != "" }
+
 func (c *call) whenOn(on, off any) any {
 	if c.machine.Power() {
 		return on

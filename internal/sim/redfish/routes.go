@@ -4,6 +4,7 @@
 package redfish
 
 import (
+	"cmp"
 	"maps"
 	"net/http"
 	"path"
@@ -102,6 +103,7 @@ func (v *vendor) routes() routes {
 	r.amendIf(root, (*BMC).offersExpand, func(_ *call, o object) {
 		o["ProtocolFeaturesSupported"] = object{"SelectQuery": true, "ExpandQuery": object{"NoLinks": true}}
 	})
+	r.amendIf(root, (*BMC).rebranded, func(_ *call, o object) { o["Vendor"] = cmp.Or(v.rootVendor, v.manufacturer) })
 	for _, add := range []func(routes){
 		v.sessionRoutes, v.systemRoutes, v.bootRoutes, v.managerRoutes, v.mediaRoutes, v.hardwareRoutes, v.biosRoutes, v.storageRoutes,
 		v.updateRoutes, v.eventRoutes, v.dellRoutes, v.gpuServerRoutes, v.pushRoutes, v.logRoutes, v.oddSystemRoutes,
