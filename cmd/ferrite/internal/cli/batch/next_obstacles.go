@@ -8,6 +8,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"slices"
 	"strings"
 
 	"ferrite/client"
@@ -31,15 +32,42 @@ func (m *Runner) printObstacleSteps(ctx context.Context, w io.Writer, refused []
 	if err != nil {
 		return
 	}
-	for _, g := range plan.Groups {
+	for _, line := range obstacleLines(plan.Groups) {
+		fmt.Fprintln(w, line)
+	}
+}
+
+// commandsDiffer replaces the command of an obstacle that each node ends in its own way.
+const commandsDiffer = "ferrite node show NODE"
+
+// obstacleLines has one line for each sort of obstacle, although the plan has a group for each node whose texts are its own.
+func obstacleLines(groups []client.PlanGroup) (lines []string) {
+	type shared struct {
+		client.Obstacle
+		names []string
+	}
+	var all []shared
+	for _, g := range groups {
 		names, err := hostrange.Expand(g.Nodes, g.Count)
 		if err != nil { // a list that was cut
 			continue
 		}
 		for _, o := range g.Obstacles {
-			fmt.Fprintf(w, "next (%s): %s\n", ui.Plain(o.Title), obstacleStep(o, names))
+			at := slices.IndexFunc(all, func(s shared) bool { return s.Title == o.Title && s.Ends == o.Ends })
+			if at < 0 {
+				at, all = len(all), append(all, shared{Obstacle: o})
+			}
+			if all[at].Command != o.Command {
+				all[at].Command = commandsDiffer
+			}
+			all[at].names = append(all[at].names, names...)
 		}
 	}
+	for _, s := range all {
+		slices.Sort(s.names)
+		lines = append(lines, fmt.Sprintf("next (%s): %s", ui.Plain(s.Title), obstacleStep(s.Obstacle, slices.Compact(s.names))))
+	}
+	return lines
 }
 
 // isExplained reports whether a dry run has listed the obstacles of a node in maintenance. That refusal only repeats them, and its
@@ -83,6 +111,8 @@ func obstacleStep(o client.Obstacle, names []string) string {
 		return forNodes("the conductor is still at work; to follow it: ferrite node list NODES --watch", names)
 	case shared && strings.Contains(o.Command, "OTHER"): // the placeholder of a plan
 		return forNodes("to see the other node that stands in the way: ferrite node show NODE", names)
+	case o.Command == commandsDiffer:
+		return forNodes(o.Ends+" To see each node's own command: "+commandsDiffer, names)
 	case o.Command == "":
 		return ui.Plain(o.Ends)
 	}
