@@ -43,6 +43,29 @@ type cleanUpClock struct {
 	deletion time.Time // when a deletion has last begun a try
 	pause    time.Duration
 	timer    *time.Timer // nil = no try is scheduled
+	bmcAway  bool        // the node's own BMC has been away since the last try
+}
+
+// awaitBMC schedules nothing until the record shows that the BMC is back.
+func (k *cleanUpClock) awaitBMC() {
+	if k.timer != nil {
+		k.timer.Stop()
+	}
+	k.timer, k.bmcAway = nil, true
+}
+
+// nextPause returns the pause before the next try. One at a silent BMC locks the node for minutes, in which neither a repair nor the
+// power sync gets through. So it comes soon only after the BMC's return.
+func (k *cleanUpClock) nextPause(atBMC bool) time.Duration {
+	switch {
+	case k.bmcAway:
+		k.pause, k.bmcAway = cleanUpFirst, false
+	case atBMC:
+		k.pause = cleanUpMost
+	default:
+		k.pause = min(max(2*k.pause, cleanUpFirst), cleanUpMost)
+	}
+	return k.pause
 }
 
 // waited returns for how long this owner has known of the write that a node's record names.
@@ -89,13 +112,16 @@ func (a *nodeActor) tendCleanUp() {
 		return
 	}
 	left := open.Wait - a.waited(open)
-	k := a.cleanUp
+	k, atBMC := a.cleanUp, open.State() == node.CleanUpAtBMC
+	if atBMC && n.BMCIsAway() {
+		k.awaitBMC()
+		return
+	}
 	if k.timer != nil || !f.cfg.Wanted(n) {
 		return
 	}
 	if left <= 0 {
-		k.pause = min(max(2*k.pause, cleanUpFirst), cleanUpMost)
-		left = k.pause
+		left = k.nextPause(atBMC)
 	}
 	self, uuid := a.seat, a.uuid
 	k.timer = time.AfterFunc(left, func() { f.post(uuid, self, &cleanUpDue{}) })

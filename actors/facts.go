@@ -43,6 +43,7 @@ func (f viewpoint) facts(n *node.Node, m node.Msg) node.Facts {
 	x.TimesErrors = f.has(clusterversion.ErrorTimes)
 	x.RecordsErasures = f.has(clusterversion.Erasures)
 	x.KeepsPasswords = f.has(clusterversion.KeptPasswords)
+	x.RepeatsAtBMC = f.has(clusterversion.MachineCleanUps)
 	x.NotesDemands = f.has(clusterversion.PasswordDemands)
 	if x.Shared == "" {
 		x.Unsure = f.cfg.Machines.Unsure()

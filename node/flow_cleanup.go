@@ -16,10 +16,10 @@ import (
 // This file has the record of what a node's operations have left open in other services, and what that forbids (S18).
 // rules/flow_cleanuplife.go says how the record is kept.
 
-// CleanUp is what is left to do for a node in Neutron or Cinder. The node's owner sends RepeatCleanUp until nothing is.
+// CleanUp is what is left to do for a node in Neutron, in Cinder or at its BMC. The node's owner sends RepeatCleanUp until nothing is.
 type CleanUp struct {
 	Since  time.Time         // for humans only
-	Failed map[string]string // why the last try has failed, by kind of interface
+	Failed map[string]string // why the last try has failed, by kind of interface, or under LeftCD and LeftOn
 	Ports  bool              // a port of ours may be bound, even if no record names it
 	VIFs   []string          // those of Node.Undo
 
@@ -29,6 +29,12 @@ type CleanUp struct {
 	Wait  time.Duration
 }
 
+// What a failed flow has left at its machine, as keys of CleanUp.Failed; from cluster version 8 on.
+const (
+	LeftCD = "eject"     // its CD may still be in the drive
+	LeftOn = "power_off" // it was to be switched off, and may still run
+)
+
 // CleanUpState says what comes next in a clean-up.
 type CleanUpState string
 
@@ -37,6 +43,7 @@ const (
 	CleanUpWaits   CleanUpState = "waits"   // for the switch, which may still work on a write (S18)
 	CleanUpRepeats CleanUpState = "repeats" // the drivers' parts for a failure
 	CleanUpUndoes  CleanUpState = "undoes"  // failed changes of VIFs
+	CleanUpAtBMC   CleanUpState = "at BMC"  // LeftOn and LeftCD
 	CleanUpDone    CleanUpState = "done"
 )
 
@@ -49,6 +56,8 @@ func (c CleanUp) State() CleanUpState {
 		return CleanUpRepeats
 	case len(c.VIFs) > 0:
 		return CleanUpUndoes
+	case c.NeedsBMC():
+		return CleanUpAtBMC
 	default:
 		return CleanUpDone
 	}
@@ -58,20 +67,43 @@ func (c CleanUp) State() CleanUpState {
 func (c CleanUp) Open() bool { return c.State() != CleanUpDone }
 
 // NeedsCalls reports whether anything is left that waiting does not end.
-func (c CleanUp) NeedsCalls() bool { return c.NeedsParts() || len(c.VIFs) > 0 }
+func (c CleanUp) NeedsCalls() bool { return c.Ports || len(c.Failed) > 0 || len(c.VIFs) > 0 }
 
 // NeedsParts reports whether the drivers' parts for a failure must run again.
-func (c CleanUp) NeedsParts() bool { return c.Ports || len(c.Failed) > 0 }
+func (c CleanUp) NeedsParts() bool { return c.Ports || c.failedService() != "" }
+
+// NeedsBMC reports whether something is left at the machine.
+func (c CleanUp) NeedsBMC() bool { return c.Has(LeftOn) || c.Has(LeftCD) }
+
+// Has reports whether the last try of a kind has failed.
+func (c CleanUp) Has(kind string) bool { return c.Failed[kind] != "" }
+
+// failedService returns the first kind of interface whose parts have failed; "" = there is none.
+func (c CleanUp) failedService() string {
+	if at := slices.IndexFunc(HookKinds, c.Has); at >= 0 {
+		return HookKinds[at]
+	}
+	return ""
+}
+
+// BMCIsAway reports whether the record says that the node's own BMC cannot be commanded now. Another commit ends that.
+func (n *Node) BMCIsAway() bool {
+	unknown := n.WrongMachine() || n.Machine != nil && n.Machine.Readdressed
+	silent := n.Fault == FaultPower || n.SyncFails > 0 && !n.Maintenance // nothing ends the count in a maintenance
+	return unknown || silent || n.Refused != nil
+}
 
 // Reason says why the clean-up is open.
 func (c CleanUp) Reason() string {
 	switch {
-	case len(c.Failed) > 0:
-		return c.Failed[slices.Min(slices.Collect(maps.Keys(c.Failed)))]
+	case c.failedService() != "":
+		return c.Failed[c.failedService()]
 	case c.Write != "":
 		return "a request to Neutron got no answer, and the switch may still be working on it"
 	case len(c.VIFs) > 0:
 		return "a failed change of VIF " + c.VIFs[0] + " could not be undone"
+	case c.NeedsBMC() && !c.Ports:
+		return cmp.Or(c.Failed[LeftOn], c.Failed[LeftCD])
 	default:
 		return "a flow has ended before its Neutron ports were removed"
 	}

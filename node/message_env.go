@@ -99,6 +99,7 @@ type Facts struct {
 	CountsSelfOffs    bool            // the cluster's version allows SelfOffsKey and Intent.SelfOff
 	KeepsPasswords    bool            // the cluster's version allows KeptPasswordKey
 	NotesDemands      bool            // the cluster's version allows PasswordDemandKey
+	RepeatsAtBMC      bool            // the cluster's version allows LeftCD and LeftOn
 	SparesUpdates     bool            // the cluster's version allows Intent.SparesUpdate
 	SparesRepairs     bool            // the cluster's version allows Intent.LeavesOff
 	TimesRenames      bool            // the cluster's version allows RenamedAt

@@ -139,7 +139,7 @@ type Node struct {
 	// Clients see these three as keys of driver_internal_info (ADR 70). What they point to is replaced, never written to.
 	Guard       Guard         `json:",omitzero"` // S17: the BMC's work that must not be interrupted
 	Installer   *Installation `json:",omitzero"` // S19: the last installer; nil = none since the last deployment or tear down
-	OpenCleanUp *CleanUp      `json:",omitzero"` // S18: what is left to do in Neutron or Cinder; nil = nothing
+	OpenCleanUp *CleanUp      `json:",omitzero"` // S18: what is left to do in Neutron, in Cinder or at the BMC; nil = nothing
 
 	// ShownInfo saves InternalInfo the work for a node that was decoded; nil = it must be done. The rules neither read nor update it.
 	ShownInfo *ShownInfo `json:"-"`

@@ -64,7 +64,7 @@ var metrics = []metric{
 	{"conductor_notify_dropped_total", "Notifications dropped because the outbox was full; every conductor counts all of them: take max, not sum.", func(f figures) float64 { return float64(f.store.OutboxDropped) }},
 	{"conductor_mailbox_depth", "Requests that wait for their node's actor.", func(f figures) float64 { return float64(f.fleet.Waiting) }},
 	{"conductor_bmc_shared_nodes", "Nodes whose BMC address another, earlier node has too.", func(f figures) float64 { return float64(f.twice) }},
-	{"conductor_open_clean_ups", "Nodes that a failure has left with work in Neutron or Cinder, which is repeated until it succeeds; every conductor counts all of them: take max, not sum.", func(f figures) float64 { return float64(f.base.CleanUps) }},
+	{"conductor_open_clean_ups", "Nodes that a failure has left with work in Neutron, in Cinder or at the BMC, which is repeated until it succeeds; every conductor counts all of them: take max, not sum.", func(f figures) float64 { return float64(f.base.CleanUps) }},
 	{"conductor_bmc_guarded_nodes", "Nodes whose power is not cut because their BMC has work that has outlived its flow; every conductor counts all of them: take max, not sum.", func(f figures) float64 { return float64(f.base.Guarded) }},
 	{"conductor_time_seconds", "This conductor's clock, as Unix time.", func(figures) float64 { return float64(time.Now().Unix()) }},
 	{"conductor_new_formats", "1 once the log uses the formats with large values, which older versions cannot read.", func(f figures) float64 { return oneIf(f.cluster.log.NewFormats) }},

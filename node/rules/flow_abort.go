@@ -114,13 +114,20 @@ func (s *step) leaveRamdisk(from node.State, i *node.Intent, cut bool) {
 	hasInstance := serves || node.FlowOfState[from] == node.RescueFlow
 	untouched := hasInstance && preparesBoot(i) && !i.Inserted
 	bmcWorks := i.Switches() == "" && s.env.Facts.PowerInvalid == "" // one that has just failed would fail again and overwrite last_error
-	useBMC := s.bmcWork().MayPowerOffAfter(i) && !untouched && bmcWorks
+	needsBMC := s.bmcWork().MayPowerOffAfter(i) && !untouched
+	useBMC := needsBMC && bmcWorks
 	bySettings := off != nil && off(&s.env.Policy) && !i.Stop
 	stopIsDue := n.KeptOff != nil && n.KeptOff.Stage == node.OffDue
 	cut = cut || stopIsDue && !serves // P15: it does not wait for the clean-up
 	wanted := cut || bySettings || strandsInstaller(n, i, s.env.Facts.Drivers)
 	canGoOff := n.PowerState == node.PowerOn && !n.DisablePowerOff
 	powerOff := useBMC && wanted && canGoOff
+	if needsBMC && wanted && !powerOff { // pruneAtBMC drops it if the machine is off, or must stay on
+		s.noteLeft(node.LeftOn, bmcHasFailed)
+	}
+	if needsBMC && i.Inserted && !bmcWorks {
+		s.noteLeft(node.LeftCD, bmcHasFailed)
+	}
 	var steps []node.StepSpec
 	if useBMC && i.Inserted {
 		steps = append(steps, *node.CoreParts[node.PartEject].Step)
@@ -134,6 +141,7 @@ func (s *step) leaveRamdisk(from node.State, i *node.Intent, cut bool) {
 		s.begin(node.Intent{Verb: node.VerbSteps, Cleanup: true, Steps: steps})
 	case powerOff:
 		s.openPower(node.PowerOff, 0, false)
+		n.Intent.Cleanup = s.env.Facts.RepeatsAtBMC
 	}
 }
 

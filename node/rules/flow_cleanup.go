@@ -25,18 +25,26 @@ func (s *step) onRepeatCleanUp() (node.Decision, error) {
 	k.prune()
 	k.KeepIn(n, s.env.Now)
 	due := slices.IndexFunc(n.Undo, func(u node.ChangeVIF) bool { return u.Args[vifInDoubt] != true })
+	atBMC := s.stepsLeftAtBMC()
 	switch parts := f.Drivers.HookStep(n, node.AfterFailure, node.StepCleanUp); {
 	case k.State() == node.CleanUpWaits, !s.mayCleanUp():
 	case k.State() == node.CleanUpRepeats && parts != nil:
-		s.begin(node.Intent{Verb: node.VerbSteps, Cleanup: true, Steps: parts})
+		s.repeatSteps(atBMC, parts)
 	case due >= 0:
 		undo := n.Undo[due]
 		s.begin(node.Intent{Verb: undo.Verb, Cleanup: true, Steps: []node.StepSpec{{Interface: "network", Step: undo.Verb, Args: undo.Args}}})
+	case atBMC != nil:
+		s.repeatSteps(atBMC, nil)
 	}
 	if n.Intent == nil && !outerChanged(s.old, n) {
 		return node.Decision{}, nil
 	}
 	return s.commit()
+}
+
+// repeatSteps begins another try. A late power-off may meet an update that somebody has begun since (P12).
+func (s *step) repeatSteps(atBMC, parts []node.StepSpec) {
+	s.begin(node.Intent{Verb: node.VerbSteps, Cleanup: true, Steps: slices.Concat(atBMC, parts), SparesUpdate: atBMC != nil})
 }
 
 // mayCleanUp asks the gate whether a clean-up may begin. The machine may have left the ramdisk long ago (L6).

@@ -30,7 +30,7 @@ func newKeeper(env *node.Env, old, n *node.Node) *keeper {
 // keepCleanUp runs in every commit that message m makes of an existing node. It makes the effects wait for the switch, and returns what
 // the history is to say.
 func keepCleanUp(env *node.Env, old, n *node.Node, m node.Msg, effects []node.Effect) (note string) {
-	recorded := old.OpenCleanUp != nil || len(n.Undo) > 0
+	recorded := old.OpenCleanUp != nil || n.OpenCleanUp != nil || len(n.Undo) > 0
 	stranded := n.Intent == nil && old.Intent.HasYetToRebind() && env.Facts.Drivers.Of(n, "network").Isolates
 	if !recorded && !stranded && serviceOf(old.Intent) == "" {
 		return ""
@@ -176,6 +176,7 @@ func vifOf(m node.ChangeVIF) string { return node.Text(m.Args[node.VIFID]) }
 // prune drops what has ended by time, and what no longer applies.
 func (k *keeper) prune() {
 	n, f := k.n, &k.env.Facts
+	k.pruneAtBMC()
 	if k.wait <= 0 {
 		k.EndWait()
 	}

@@ -27,8 +27,12 @@ func (s *step) stepsDone(m node.Done) (node.Decision, error) {
 			failed = err.Error()
 		}
 	}
+	repeated := n.CleanUp().Has(cmp.Or(serviceOf(i), leftBy(i)))
+	if i.Cleanup {
+		s.noteLeft(leftBy(i), failed)
+	}
 	if failed != "" && i.Cleanup { // last_error keeps the flow's failure
-		if n.CleanUp().Failed[serviceOf(i)] == "" { // repetitions would fill the history
+		if !repeated { // repetitions would fill the history
 			s.history("conductor", fmt.Sprintf("Failed to clean up in phase %q: %s", placeOf(i), node.MaskURLs(failed)), true)
 		}
 	} else if failed != "" {

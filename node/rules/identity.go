@@ -170,6 +170,8 @@ func (s *step) replace(seen node.Identity, standing node.Standing) {
 	}
 	s.setMachine(known)
 	belief.BoardChanged(s.n)
+	s.noteLeft(node.LeftOn, "") // the failed flow has never run on this board
+	s.noteLeft(node.LeftCD, "")
 }
 
 // stopAt records that another machine answers; holder may be nil.

@@ -251,6 +251,9 @@ func (s *step) powerFailed(target node.PowerState, text string) {
 		note = node.NoteNotRestored
 		belief.RanBeforeStop(s.n)
 	}
+	if s.n.Intent.Cleanup {
+		s.noteLeft(node.LeftOn, text)
+	}
 	s.failWith(note, "conductor", text)
 	s.closePower()
 	s.notice(node.Notice{Action: "power_set", Status: node.Failure, ToPower: target})

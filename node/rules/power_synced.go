@@ -25,6 +25,7 @@ var exceptionWords = map[belief.Reason]string{
 	belief.BackAfterOutage:      "it was running before its power failure",
 	belief.OffAsAsked:           "a power-off was asked for while the BMC did not answer",
 	belief.AgentGone:            "it was only on for a waiting agent",
+	belief.FlowFailed:           "it was only on for an operation that has failed",
 	belief.RunByItsUsers:        "it was in use when it was enrolled",
 	belief.NewAddress:           "it is the first reading at a new address",
 	belief.StartedByOthers:      "the record may be older than the machine",

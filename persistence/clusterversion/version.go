@@ -92,8 +92,12 @@ var Erasures = Feature{Name: "recording erasures", Needs: V8}
 // DeploymentLessees lets a deployment name its lessee. A member of 0.9.0 would deploy without one. A restore keeps the lease.
 var DeploymentLessees = Feature{Name: "naming the lessee of a deployment", Needs: V8}
 
+// MachineCleanUps stores that a failed flow's power-off or eject is still due. A member of 0.9.0 would take that for work in Neutron,
+// and never end it. A restore forgets it.
+var MachineCleanUps = Feature{Name: "repeating the power-off and eject of a failed operation", Needs: V8}
+
 // features are those that need more than the Floor.
-var features = []Feature{BMCMACs, FleetStops, SelfOffs, WaveChecks, SignOuts, UnstatedCount, BrokenUpdates, ErrorTimes, RenameTimes, KeyedRefusals, DeploymentURLs, LateCopies, KeptPasswords, PasswordDemands, SparedRepairs, Erasures, DeploymentLessees}
+var features = []Feature{BMCMACs, FleetStops, SelfOffs, WaveChecks, SignOuts, UnstatedCount, BrokenUpdates, ErrorTimes, RenameTimes, KeyedRefusals, DeploymentURLs, LateCopies, KeptPasswords, PasswordDemands, SparedRepairs, Erasures, DeploymentLessees, MachineCleanUps}
 
 // FleetStops stores that a machine is kept off, and that a shutdown ends in a power cut. A member of 0.9.0 would drop both, and start the
 // machine. A restore keeps it from being started, but cuts it only once it has been seen off again, or after a new request.

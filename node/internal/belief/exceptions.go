@@ -82,6 +82,8 @@ func (r *reading) explanation() Reason {
 		return OffAsAsked // the request has failed, so somebody may have pressed the button
 	case n.Standby != nil:
 		return AgentGone // a power-on would not bring the waiting agent back, but start the system on the disk
+	case r.State == node.PowerOff && leftByFailure(n):
+		return FlowFailed // a power-on would start the flow's CD, or whatever the flow has left on the disk
 	case slices.ContainsFunc(r.obstacles, isEnrolledInUse):
 		return RunByItsUsers // until it is adopted, they switch it without Ferrite
 	case runsUnshared && r.news.firstAtAddress:
@@ -107,6 +109,13 @@ func (r *reading) objection() Reason {
 	default:
 		return noReason
 	}
+}
+
+// leftByFailure reports whether a machine is as a failed flow has left it, and not one that somebody wants to run.
+func leftByFailure(n *node.Node) bool {
+	startedSince := n.SwitchedAt().After(n.ProvisionUpdatedAt)
+	unwanted := n.ProvisionState.Row().Failure && !n.InUse() && !startedSince
+	return unwanted || n.CleanUp().NeedsBMC()
 }
 
 func isEnrolledInUse(p protection.Protection) bool {

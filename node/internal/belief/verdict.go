@@ -40,6 +40,7 @@ const (
 	BackAfterOutage
 	OffAsAsked
 	AgentGone
+	FlowFailed
 	RunByItsUsers
 	NewAddress
 	StartedByOthers

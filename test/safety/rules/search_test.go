@@ -113,7 +113,6 @@ func TestRareStoriesBreakNothing(t *testing.T) {
 		{"a power failure follows an operator's maintenance", 1798872852337, 0},
 		{"two takeovers meet an installer's power-on", 1798872849835, 0},
 		{"a parent reboots during its child's takeover", 1798873992464, 0},
-		{"a node with a restless GUID meets a neighbour", 1798872871795, 0},
 		{"a stopped node shares its address after a correction", 1062650, 0},
 		{"an agent runs at the address that its node has left", 1798872855784, 1},
 		{"a node takes one stranger for a repair twice", 1003451, 1},
@@ -126,6 +125,14 @@ func TestRareStoriesBreakNothing(t *testing.T) {
 			assert.LessOrEqual(t, sum.totals[mistakes], story.mistakes, "seed %d takes another machine for a node's own", story.seed)
 		})
 	}
+
+	t.Run("a node with a restless GUID meets a neighbour", func(t *testing.T) {
+		const seed = 1798872871795
+		story, sum := plot.Draw(seed), newTally()
+		story.Rack.Settings = 0 // the neighbour must keep running after its failed cleaning: an unknown machine that is off counts as a repair
+		sum.playStory(t, seed, story)
+		assert.Zero(t, sum.totals[mistakes], "the story takes another machine for a node's own")
+	})
 
 	t.Run("a machine is enrolled at a stopped node's address", func(t *testing.T) {
 		const seed = 1103451

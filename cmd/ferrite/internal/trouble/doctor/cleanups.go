@@ -13,7 +13,7 @@ import (
 	"ferrite/node"
 )
 
-// cleanUps names the nodes that a failure has left with work in Neutron or Cinder, and explains the oldest.
+// cleanUps names the nodes that a failure has left with work in Neutron, in Cinder or at the BMC, and explains the oldest.
 func (e *examination) cleanUps() {
 	const check, wanted = "open clean-ups", "none"
 	count := e.metrics.Count("conductor_open_clean_ups")
@@ -40,6 +40,10 @@ func (e *examination) cleanUps() {
 		}
 	}
 	found := fmt.Sprintf("%s; %s since %s: %s", clip(hostrange.Fold(names)), oldest.name, oldest.Since.Format(time.RFC3339), e.known.Answer(oldest.Reason()))
+	if oldest.State() == node.CleanUpAtBMC {
+		e.add(report(check, found, wanted, `the power-off or eject is repeated when the node's own BMC answers, and no obstacle holds it: run "ferrite node show `+oldest.name+`"`))
+		return
+	}
 	e.add(report(check, found, wanted, "repair Neutron, its switch or Cinder, and the clean-up is repeated within five minutes; until then, a machine that may be in "+
 		`the agent's network is not switched on. If the service is gone for good, see docs/guides/OPENSTACK.md`))
 }
