@@ -54,6 +54,7 @@ func (s *site) begin(owner int, nodes []string) (open []string, err error) {
 		open = append(open, uuid)
 		return nil
 	})
+	s.interrupted = append(s.interrupted, open...)
 	return open, err
 }
 

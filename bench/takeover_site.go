@@ -13,6 +13,7 @@ import (
 	"net"
 	"net/http"
 	"path/filepath"
+	"slices"
 	"time"
 )
 
@@ -25,6 +26,8 @@ type site struct {
 	at    [members]*helper
 	http  *http.Client
 	open  int // consoles that have been started
+
+	interrupted []string // nodes whose owner has died during their operation
 }
 
 func name(i int) string { return fmt.Sprintf("c%d", i+1) }
@@ -167,7 +170,8 @@ func (s *site) ask(i int, method, path, body string, into any) (int, error) {
 }
 
 // owned lists nodes that belong to a member: those that will be lost with it. Some are to be written to, others to be in the middle
-// of an operation. Those have no console, which would have to wait for the operation (S11).
+// of an operation. Those have no console, which would have to wait for the operation (S11). Nor were they interrupted in an earlier
+// round: that command may have been repeated, and its opposite would wait until no copy can land (S27).
 func (s *site) owned(i int) (written, busy []string, err error) {
 	marker := ""
 	for len(written) < s.cfg.Sample || len(busy) < openIntents {
@@ -183,7 +187,7 @@ func (s *site) owned(i int) (written, busy []string, err error) {
 		for _, n := range list.Nodes {
 			if len(written) < s.cfg.Sample {
 				written = append(written, n.UUID)
-			} else if len(busy) < openIntents && !n.Console {
+			} else if len(busy) < openIntents && !n.Console && !slices.Contains(s.interrupted, n.UUID) {
 				busy = append(busy, n.UUID)
 			}
 		}
