@@ -179,6 +179,11 @@ browser: build ## the dashboard in Chromium against real conductors; SCREENSHOTS
 	@scripts/test-deps browser
 	FERRITE_BIN=$(CURDIR)/$(BIN) $(GO) test -timeout 30m -count 1 -v ./test/browser
 
+.PHONY: pictures
+pictures: build ## take the manual's pictures of the dashboard again; look at them before you commit
+	@scripts/test-deps browser
+	PICTURES=1 SCREENSHOTS=$(CURDIR)/docs/pictures FERRITE_BIN=$(CURDIR)/$(BIN) $(GO) test -timeout 30m -count 1 -v ./test/browser -run '^TestPictures'
+
 .PHONY: bench-browser
 bench-browser: build ## load time and frame rates of the dashboard with 50,000 nodes; needs a quiet machine
 	@scripts/test-deps browser

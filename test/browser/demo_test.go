@@ -15,20 +15,27 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
+	"ferrite/internal/host/launch"
 	"ferrite/internal/host/launch/launchtest"
 	"ferrite/internal/testkit/testwait"
 )
 
-func TestTheDemosAddressesOutliveItsFirstConductor(t *testing.T) {
+// startDemo runs "ferrite demo" on free ports until it is ready, and returns the address of its API.
+func startDemo(t *testing.T, flags ...string) (*launch.Process, string) {
 	if testing.Short() || os.Getenv("FERRITE_BIN") == "" {
 		t.Skip(`run by "make browser"`)
 	}
 	api := freeAddress(t)
-	cmd := exec.Command(os.Getenv("FERRITE_BIN"), "demo", "--conductors", "3", "--bmcs", "22", "--api-listen", api,
-		"--nats-listen", "127.0.0.1:0", "--sim-listen", "0.0.0.0:0", "--sim-control", "127.0.0.1:0")
+	cmd := exec.Command(os.Getenv("FERRITE_BIN"), append([]string{"demo", "--api-listen", api,
+		"--nats-listen", "127.0.0.1:0", "--sim-listen", "0.0.0.0:0", "--sim-control", "127.0.0.1:0"}, flags...)...)
 	cmd.Env = []string{"TMPDIR=" + t.TempDir()}
 	demo := launchtest.Start(t, "demo", cmd, logShown)
 	testwait.Within(t, 3*patience, "the demo is ready", func() bool { return strings.Contains(demo.String(), "Ctrl-C ends") })
+	return demo, api
+}
+
+func TestTheDemosAddressesOutliveItsFirstConductor(t *testing.T) {
+	demo, api := startDemo(t, "--conductors", "3", "--bmcs", "22")
 	printed := func(pattern string) string {
 		found := regexp.MustCompile(pattern).FindStringSubmatch(demo.String())
 		require.NotNil(t, found, pattern)

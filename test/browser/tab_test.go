@@ -188,15 +188,19 @@ func (p *tab) audit(name string) {
 		require.NoError(p.t, err)
 	}
 	for _, theme := range []string{"dark", "light"} {
-		_, err := chromedp.Call(p.ctx, emulation.SetEmulatedMedia, emulation.SetEmulatedMediaParams{Features: []*emulation.MediaFeature{
-			{Name: "prefers-color-scheme", Value: theme}, {Name: "prefers-reduced-motion", Value: "reduce"},
-		}})
-		require.NoError(p.t, err)
-		p.settle()
+		p.useTheme(theme)
 		p.screenshot(name + "-" + theme)
 		violations := eval[[]string](p, `(await axe.run({ preload: false, resultTypes: ["violations"] })).violations.map(v => [v.id, v.nodes[0].html, v.nodes[0].failureSummary].join(" "))`)
 		assert.Empty(p.t, violations, "%s, %s", name, theme)
 	}
+}
+
+func (p *tab) useTheme(theme string) {
+	_, err := chromedp.Call(p.ctx, emulation.SetEmulatedMedia, emulation.SetEmulatedMediaParams{Features: []*emulation.MediaFeature{
+		{Name: "prefers-color-scheme", Value: theme}, {Name: "prefers-reduced-motion", Value: "reduce"},
+	}})
+	require.NoError(p.t, err)
+	p.settle()
 }
 
 func (p *tab) screenshot(name string) {
