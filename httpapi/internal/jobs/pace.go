@@ -142,5 +142,5 @@ func checkWaves(spec inventory.JobSpec, in map[string]any, nodes int, plan func(
 	}
 	return errcode.Mark(errcode.NoInterval, invalid("Nothing was started: the waves restart %d machines in use, and need an interval. "+
 		"A wave ends before its systems have booted, so all could be down together. "+
-		"Give the time that a machine needs to be back in service, %s. A command that waits for them, --after, takes its place.", restarted, advice))
+		"Give the time that a machine needs to be back in service, %s. Or give --after a command that waits until they are back.", restarted, advice))
 }
