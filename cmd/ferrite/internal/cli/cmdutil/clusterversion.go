@@ -8,14 +8,14 @@ import (
 	"ferrite/internal/text/prose"
 )
 
-// DescribeVersion says what the cluster version is, which features wait for the next one, and whether the way back is open.
+// DescribeVersion says what the cluster version is, how many features wait for the next one, and whether the way back is open.
 func DescribeVersion(v *client.ClusterVersion) string {
 	text := v.Summary
 	if v.WayBack != "" {
 		text += "; until it rises, you can go back to " + v.WayBack
 	}
 	if len(v.Waiting) > 0 {
-		text += "; not in use yet: " + prose.And(v.Waiting)
+		text += "; not in use yet: " + prose.Count(len(v.Waiting), "feature")
 	}
 	return text
 }

@@ -91,7 +91,7 @@ func printMembers(out io.Writer, s *client.Cluster, colour ui.Palette) error {
 		state, paint := stateOf(m)
 		w.Add(ui.Plain(m.Name), colour.Paint(paint, ui.Plain(state)), ui.Plain(m.Role), m.Nodes, lag, ui.Plain(m.Version), ui.Plain(m.Group), ui.Plain(m.API))
 	}
-	b := w.Render() + "\n\n" + capital(ui.Plain(s.Advice)) + ".\n" + versionLine(s.Version) + nextExpiry(s)
+	b := w.Render() + "\n\n" + capital(ui.Plain(s.Advice)) + ".\n" + versionLines(s.Version) + nextExpiry(s)
 	if f := s.Formats; f.New && f.RecordsToMove > 0 {
 		b += "Large values are being moved to the new formats: " + prose.Count(f.RecordsToMove, "record") + " left.\n"
 	}

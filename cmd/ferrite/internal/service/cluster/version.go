@@ -44,7 +44,7 @@ func raiseVersion(c *cobra.Command, a *cmdutil.API, yes bool) error {
 	case v == nil:
 		return fmt.Errorf("%s runs a release without a cluster version: upgrade all conductors first", ui.Plain(s.Conductor))
 	case v.Current == v.Newest:
-		_, err = fmt.Fprint(c.OutOrStdout(), versionLine(v))
+		_, err = fmt.Fprint(c.OutOrStdout(), versionLines(v))
 		return err
 	case len(v.HeldUpBy) > 0:
 		return errors.New(ui.Plain(v.Summary))
@@ -65,10 +65,14 @@ func raiseVersion(c *cobra.Command, a *cmdutil.API, yes bool) error {
 	return err
 }
 
-// versionLine describes the cluster version; v may be nil.
-func versionLine(v *client.ClusterVersion) string {
+// versionLines describes the cluster version, and lists the features that wait for the next one; v may be nil.
+func versionLines(v *client.ClusterVersion) string {
 	if v == nil {
 		return ""
 	}
-	return capital(ui.Plain(cmdutil.DescribeVersion(v))) + ".\n"
+	text := capital(ui.Plain(cmdutil.DescribeVersion(v))) + ".\n"
+	for _, feature := range v.Waiting {
+		text += "  - " + ui.Plain(feature) + "\n"
+	}
+	return text
 }
