@@ -118,6 +118,7 @@ func TestRareStoriesBreakNothing(t *testing.T) {
 		{"a node takes one stranger for a repair twice", 1003451, 1},
 		{"a skip list names a disk beyond the last one", 1019102, 1},
 		{"a former stranger returns with the node's values", 1798889774026, 1},
+		{"a restless GUID meets a neighbour that a clean-up has switched off", 1798872871795, 1},
 	} {
 		t.Run(story.name, func(t *testing.T) {
 			sum := newTally()
