@@ -154,7 +154,9 @@ func fillFolder(t *testing.T, dir string, version clusterversion.Version) (*raft
 		all[put.Key] = put.Value
 	}
 	for _, kind := range persistence.Kinds() {
-		require.Positive(t, s.Len(kind), "a sample of %s", kind.Info().Name)
+		if version == clusterversion.Newest || !slices.Contains(newestKinds, kind) {
+			require.Positive(t, s.Len(kind), "a sample of %s", kind.Info().Name)
+		}
 	}
 	return s, all
 }
@@ -171,12 +173,19 @@ func contentOf(t *testing.T, value any) (content any) {
 }
 
 // newestFields are those that no conductor stores below the newest cluster version (L1).
-var newestFields = []string{"Node.ErrorSince", "Node.Copies", "Intent.SparesUpdate", "Intent.BreaksUpdate", "Intent.LeavesOff", "Identity.MAC", "JobSpec.OnlySeen"}
+var newestFields = []string{
+	"Node.ErrorSince", "Node.Copies", "Node.KeptOff", "Node.RenamedAt", "KnownMachine.Erasure", "Identity.MAC", "JobSpec.OnlySeen", "JobSpec.WaveCheck",
+	"Intent.SparesUpdate", "Intent.BreaksUpdate", "Intent.LeavesOff", "Intent.Forces", "Intent.Restores", "Intent.SelfOff",
+}
+
+// newestKinds are likewise stored only at the newest version.
+var newestKinds = []persistence.Kind{persistence.KindErasure}
 
 // samplesAt returns the samples as a cluster of a version can have them.
 func samplesAt(version clusterversion.Version) []persistence.Put {
 	puts := samples()
 	if version < clusterversion.Newest {
+		puts = slices.DeleteFunc(puts, func(put persistence.Put) bool { return slices.Contains(newestKinds, put.Key.Kind) })
 		for _, put := range puts {
 			clearNewestFields(reflect.ValueOf(put.Value))
 		}
