@@ -248,10 +248,13 @@ func watchesTask(n *node.Node) bool {
 func (s *step) setMachine(known *node.KnownMachine) {
 	was := s.n.OtherMachine()
 	s.n.Machine = known
-	ends := was != nil && s.n.OtherMachine() == nil
-	if ends && !hasFailed(s.n) { // Metal3 waits for the cause of a failed state
-		s.n.DropError(node.NoteOtherMachine)
+	if was == nil || s.n.OtherMachine() != nil {
+		return
 	}
+	if hasFailed(s.n) && s.n.ErrorIs(node.NoteOtherMachine) { // Metal3 waits for the cause of a failed state, but its advice would now do harm
+		s.n.SetError(node.NoNote, "Another machine answered at the node's address. That has been resolved, and the node's timeline has the details.")
+	}
+	s.n.DropError(node.NoteOtherMachine)
 }
 
 // readdress follows a PATCH. What was found at the old address no longer counts, and another protocol may spell the machine differently.

@@ -143,7 +143,11 @@ func (s *step) countSelfOff(m node.Done) {
 // retriesExceeded puts the node into maintenance with the fault "power failure" (spec power.md section 6).
 func (s *step) retriesExceeded(m node.SyncSample) {
 	text := exceededText(s.old, s.n.PowerState, m)
-	s.failWith(s.gaveUpNote(), "monitoring", text)
+	if hasFailed(s.n) && s.n.HasOwnError() { // no reading would take the text back, and the cause of the failure would be lost
+		s.history("monitoring", text, true)
+	} else {
+		s.failWith(s.gaveUpNote(), "monitoring", text)
+	}
 	s.n.AddHold(node.Hold{Kind: node.HoldPower, Reason: text, Fault: node.FaultPower})
 
 	if s.n.PowerState != s.old.PowerState { // Ironic reports the loss of the state too
