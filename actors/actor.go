@@ -192,6 +192,7 @@ func (a *nodeActor) work(c actor.Context) {
 		a.queue = nil
 	}
 	a.tendStartup()
+	a.tendRepair()
 	a.tendPassword()
 	a.tendLine()
 	a.restoreAfterClaim(c)

@@ -44,6 +44,8 @@ type cleanUpClock struct {
 	pause    time.Duration
 	timer    *time.Timer // nil = no try is scheduled
 	bmcAway  bool        // the node's own BMC has been away since the last try
+	watched  time.Time   // since when a good reading would bring the next try; zero = none would
+	hurried  bool        // that chance is used up
 }
 
 // awaitBMC schedules nothing until the record shows that the BMC is back.
@@ -55,17 +57,32 @@ func (k *cleanUpClock) awaitBMC() {
 }
 
 // nextPause returns the pause before the next try. One at a silent BMC locks the node for minutes, in which neither a repair nor the
-// power sync gets through. So it comes soon only after the BMC's return.
+// power sync gets through. So it comes soon only after the BMC's return. The record does not show a short outage, so a good reading
+// counts too, but only once: a BMC may answer readings and refuse commands.
 func (k *cleanUpClock) nextPause(atBMC bool) time.Duration {
 	switch {
 	case k.bmcAway:
-		k.pause, k.bmcAway = cleanUpFirst, false
+		k.pause, k.bmcAway, k.watched = cleanUpFirst, false, time.Time{}
+	case atBMC && !k.hurried:
+		k.pause, k.watched = cleanUpFirst, cmp.Or(k.watched, time.Now())
 	case atBMC:
 		k.pause = cleanUpMost
 	default:
 		k.pause = min(max(2*k.pause, cleanUpFirst), cleanUpMost)
 	}
 	return k.pause
+}
+
+// awaitsReading reports whether the try is put off at the end of a pause, given the time of the last good reading.
+func (k *cleanUpClock) awaitsReading(confirmed time.Time) bool {
+	if k.watched.IsZero() {
+		return false
+	}
+	if !confirmed.After(k.watched) && time.Since(k.watched) < cleanUpMost {
+		return true
+	}
+	k.watched, k.hurried = time.Time{}, true
+	return false
 }
 
 // waited returns for how long this owner has known of the write that a node's record names.
@@ -140,6 +157,9 @@ func (a *nodeActor) cleanUpNow(c actor.Context) {
 	if k := a.cleanUp; k != nil && k.timer != nil {
 		k.timer.Stop()
 		k.timer = nil
+		if a.n != nil && a.n.CleanUp().State() == node.CleanUpAtBMC && k.awaitsReading(a.f.sweep.ConfirmedAt(a.uuid)) {
+			return
+		}
 	}
 	if a.mayCleanUp() && a.requests.reading == nil && a.f.cfg.Wanted(a.n) {
 		a.outcome(c, &outcome{msg: node.RepeatCleanUp{}})

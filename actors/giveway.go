@@ -4,11 +4,13 @@
 package actors
 
 import (
+	"cmp"
 	"context"
 	"slices"
 
 	"ferrite/node"
 	"ferrite/node/rules"
+	"ferrite/persistence/clusterversion"
 )
 
 // giveWay lets the node's actor cancel a wait of the open operation, until stop is called.
@@ -53,6 +55,24 @@ func (a *nodeActor) tendStartup() {
 	}
 	startsKeptOff := a.n.KeptOff != nil && a.n.TargetPowerState == node.PowerOn
 	if startsKeptOff || slices.ContainsFunc(a.requests.parked, a.overrules) {
+		a.f.endWait(a.n)
+	}
+}
+
+// tendRepair ends a clean-up's wait for a silent BMC when maintenance or a change of the node waits.
+func (a *nodeActor) tendRepair() {
+	repairs := func(q *call) bool {
+		switch q.msg.(type) {
+		case node.SetMaintenance, node.UpdateNode:
+			return true
+		}
+		return false
+	}
+	cleansUp := a.n != nil && a.n.Intent != nil && a.n.Intent.Cleanup
+	if !cleansUp || !slices.ContainsFunc(a.requests.parked, repairs) {
+		return
+	}
+	if i := a.n.Intent; cmp.Or(i.Switches(), i.Target) == node.PowerOff && a.f.has(clusterversion.MachineCleanUps) {
 		a.f.endWait(a.n)
 	}
 }

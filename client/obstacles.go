@@ -20,7 +20,8 @@ type Obstacles struct {
 // Obstacle is one reason why a node refuses requests. Its texts come from users and machines: show them as text.
 type Obstacle struct {
 	// Kind is for programs, like "protected", "doubt" or "teardown_limit". "operation" holds the node's lock, and "other_project" stands
-	// for any obstacle of a node that the caller may not see. Later versions may add kinds.
+	// for any obstacle of a node that the caller may not see. "clean_up" refuses nothing: a failed operation's power-off or eject is
+	// still to come. Later versions may add kinds.
 	Kind    string    `json:"kind"`
 	Title   string    `json:"title"`
 	Node    string    `json:"other_node_uuid,omitempty"` // the child, second node or node of the same BMC that has it; "" = none is named

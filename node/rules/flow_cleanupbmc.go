@@ -4,6 +4,9 @@
 package rules
 
 import (
+	"cmp"
+	"slices"
+
 	"ferrite/node"
 	"ferrite/node/gate"
 )
@@ -36,6 +39,18 @@ func (s *step) noteLeft(kind, why string) {
 		c.Fail(kind, leftWords[kind]+node.MaskURLs(why))
 	}
 	c.KeepIn(s.n, s.env.Now)
+}
+
+// putOffEject leaves the eject to the next try if the power-off before it has got no answer. It would lock the node as long again.
+func (s *step) putOffEject(m node.Done) {
+	i := s.n.Intent
+	lostTouch := (m.Unknown || m.Taken) && m.State == node.PowerUnknown
+	silent := m.ReadErr != "" || m.Err != "" && lostTouch
+	ejectsNext := len(i.Steps) > 1 && i.Steps[1].Is("boot", node.StepEject)
+	if silent && ejectsNext && s.env.Facts.RepeatsAtBMC {
+		s.noteLeft(node.LeftCD, cmp.Or(m.Err, m.ReadErr))
+		i.Steps = slices.Concat(i.Steps[:1], i.Steps[2:])
+	}
 }
 
 // pruneAtBMC drops what is done, and what a later request has overtaken. Hours may pass, so a machine in use is never switched off.

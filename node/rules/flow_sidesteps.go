@@ -30,6 +30,7 @@ func (s *step) stepsDone(m node.Done) (node.Decision, error) {
 	repeated := n.CleanUp().Has(cmp.Or(serviceOf(i), leftBy(i)))
 	if i.Cleanup {
 		s.noteLeft(leftBy(i), failed)
+		s.putOffEject(m)
 	}
 	if failed != "" && i.Cleanup { // last_error keeps the flow's failure
 		if !repeated { // repetitions would fill the history

@@ -57,7 +57,7 @@ func (o *Op) drivePower(e node.Effect) (node.Done, bool) {
 	}
 	b := o.newBudget(d, e.Pause+min(e.Timeout, endless))
 	if e.Read {
-		state, err := o.ask(d, b)
+		state, err := o.askFirst(d, e, b)
 		if err != nil && e.Again && b.left() > 0 { // the command may have been accepted, so act as if it was; half the time is kept for sending it
 			s, _ := o.watch(d, e.Want, 0, min(e.Timeout, b.left())/2)
 			state, err = s.state, s.err

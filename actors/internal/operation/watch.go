@@ -13,6 +13,7 @@ import (
 	"golang.org/x/time/rate"
 
 	"ferrite/bmc"
+	"ferrite/internal/sched/ctxtime"
 	"ferrite/node"
 )
 
@@ -46,6 +47,8 @@ const startupPause = 5
 
 var errNeither = errors.New("the BMC answered with a power state that is neither on nor off")
 
+var errGaveWay = errors.New("the BMC had not answered yet when a request needed the node")
+
 // ErrSilent is the cause of a read that has timed out.
 var ErrSilent = errors.New("no answer")
 
@@ -58,8 +61,35 @@ type reading struct {
 // ask reads the power state before anything is done. A BMC may answer with an error code for some seconds after another change, which
 // is no reason to give up.
 func (o *Op) ask(d *bmc.Driver, b *budget) (node.PowerState, error) {
+	return o.askWithin(o.r.Waits, d, b)
+}
+
+// askFirst is ask before a power command. A clean-up is repeated, so once its BMC has been silent for a while, it gives way to a repair.
+// Nothing has been sent by then, unless a former owner has (S18).
+func (o *Op) askFirst(d *bmc.Driver, e node.Effect, b *budget) (node.PowerState, error) {
+	cleansUp := o.n.Intent != nil && o.n.Intent.Cleanup
+	if !cleansUp || e.Want != node.PowerOff || e.Again {
+		return o.ask(d, b)
+	}
+	ctx, cancel := context.WithCancel(o.r.Waits)
+	defer cancel()
+	silentAt := time.Now().Add(leastRead * o.r.FirstRead)
+	forget := o.r.GiveWay(o.n, func() {
+		if time.Now().After(silentAt) {
+			cancel()
+		}
+	})
+	defer forget()
+	state, err := o.askWithin(ctx, d, b)
+	if err != nil && ctx.Err() != nil {
+		err = errGaveWay
+	}
+	return state, err
+}
+
+func (o *Op) askWithin(waits context.Context, d *bmc.Driver, b *budget) (node.PowerState, error) {
 	o.look = new(bmc.Look)
-	ctx, cancel := b.context(bmc.WithLook(o.r.Waits, o.look))
+	ctx, cancel := b.context(bmc.WithLook(waits, o.look))
 	defer cancel()
 	reads := *b // they are not tries of the command
 	for pause := o.r.FirstRead; ; pause = longer(pause) {
@@ -67,7 +97,7 @@ func (o *Op) ask(d *bmc.Driver, b *budget) (node.PowerState, error) {
 		if err == nil || o.switchesUnread(err) {
 			return state, err
 		}
-		if err = reads.count(err); Transient(err) && d.Caps.Retry > 0 && pause <= b.retryLeft() && o.r.Sleep(pause) {
+		if err = reads.count(err); Transient(err) && d.Caps.Retry > 0 && pause <= b.retryLeft() && ctxtime.Sleep(waits, pause) {
 			continue
 		}
 		if reads.tries > 1 || b.retryLeft() == 0 {

@@ -39,10 +39,31 @@ func (v *Viewer) List(n *node.Node) List {
 			list.Obstacles[i].Causes = v.causes(n)
 		}
 	}
+	if n.CleanUp().NeedsBMC() {
+		list.Obstacles = append(list.Obstacles, leftAtBMC(n))
+	}
 	if n.Intent != nil {
 		list.Obstacles = append(list.Obstacles, v.lock(n))
 	}
 	return list
+}
+
+// leftAtBMC describes what a failed flow has left to do at the machine. It refuses no request, but whoever works there must know (S18).
+func leftAtBMC(n *node.Node) Obstacle {
+	c := n.CleanUp()
+	o := Obstacle{Kind: CleanUp, Title: "open clean-up", Since: c.Since}
+	work, prevention := "eject the virtual CD", "The eject waits while a person has the node in maintenance."
+	if c.Has(node.LeftOn) {
+		work, prevention = "switch the machine off", "To prevent the power-off, set maintenance."
+		o.Command = "ferrite node maintenance on " + cmp.Or(n.Name, n.UUID)
+	}
+	if c.Has(node.LeftOn) && c.Has(node.LeftCD) {
+		work += " and eject its virtual CD"
+		prevention += " The eject then waits for the end of the maintenance."
+	}
+	o.Reason = "An operation has failed, and Ferrite will still " + work + "."
+	o.Ends = "That is tried again when the node's own BMC answers. " + prevention
+	return o
 }
 
 // lock describes the operation that holds a node's lock.

@@ -17,6 +17,7 @@ import (
 const (
 	Hidden    gate.Kind = "other_project" // any protection of a node that the caller may not see
 	Operation gate.Kind = "operation"     // it holds the node's lock
+	CleanUp   gate.Kind = "clean_up"      // a power-off or an eject is still to come
 )
 
 // In a text that several nodes share, these stand for each one's name, and for that of the other node.

@@ -96,3 +96,20 @@ func TestAPlanCanGroupNodesWithAWrongMachine(t *testing.T) { // I3
 	assert.Equal(t, gate.WrongMachine.About().Reason, list.Obstacles[0].General().Reason)
 	assert.Equal(t, "It reports S2.", list.Obstacles[0].Nameless().Reason)
 }
+
+func TestAnOpenCleanUpAtTheBMCIsShown(t *testing.T) { // S18
+	list := func(left ...string) List {
+		n := &node.Node{UUID: "u", Name: "n1", ProvisionState: node.CleanFailed, OpenCleanUp: &node.CleanUp{}}
+		for _, kind := range left {
+			n.OpenCleanUp.Fail(kind, "private error")
+		}
+		return viewer(nil, "").List(n)
+	}
+	both := shown(t, list(node.LeftOn, node.LeftCD))
+	assert.Regexp(t, "clean_up.*switch the machine off and eject.*ferrite node maintenance on n1", both)
+	assert.NotRegexp(t, "private|stops", both)
+	assert.Contains(t, shown(t, list(node.LeftCD)), "will still eject")
+	assert.NotRegexp(t, "off|command", shown(t, list(node.LeftCD)))
+	assert.NotContains(t, shown(t, list(node.LeftOn)), "eject")
+	assert.Empty(t, list("storage").Obstacles)
+}
