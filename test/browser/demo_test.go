@@ -26,8 +26,8 @@ func startDemo(t *testing.T, flags ...string) (*launch.Process, string) {
 		t.Skip(`run by "make browser"`)
 	}
 	api := freeAddress(t)
-	cmd := exec.Command(os.Getenv("FERRITE_BIN"), append([]string{"demo", "--api-listen", api,
-		"--nats-listen", "127.0.0.1:0", "--sim-listen", "0.0.0.0:0", "--sim-control", "127.0.0.1:0"}, flags...)...)
+	onFreePorts := []string{"demo", "--api-listen", api, "--nats-listen", "127.0.0.1:0", "--sim-listen", "0.0.0.0:0", "--sim-control", "127.0.0.1:0"}
+	cmd := exec.Command(os.Getenv("FERRITE_BIN"), append(onFreePorts, flags...)...)
 	cmd.Env = []string{"TMPDIR=" + t.TempDir()}
 	demo := launchtest.Start(t, "demo", cmd, logShown)
 	testwait.Within(t, 3*patience, "the demo is ready", func() bool { return strings.Contains(demo.String(), "Ctrl-C ends") })
