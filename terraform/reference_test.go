@@ -41,7 +41,7 @@ type block struct {
 
 // allArguments compares the arguments of an instance with a deployment in the OpenAPI document, and with the reference.
 func allArguments(t *testing.T, d *demo) {
-	onlyAPI := strings.Fields("dry_run assume_drive found fresh seen skip_installed spare_reserved reinstall")
+	onlyAPI := strings.Fields("dry_run assume_drive found fresh seen skip_installed spare_reserved reinstall lessee")
 	onlyProvider := strings.Fields("name selector rebuild wait_for_cleaning allow_unchecked user_data_wo user_data_wo_version")
 	types := map[any]any{"string": "string", "integer": "number", "boolean": "bool", nil: "string"}
 
