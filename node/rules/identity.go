@@ -252,7 +252,8 @@ func (s *step) setMachine(known *node.KnownMachine) {
 		return
 	}
 	if hasFailed(s.n) && s.n.ErrorIs(node.NoteOtherMachine) { // Metal3 waits for the cause of a failed state, but its advice would now do harm
-		s.n.SetError(node.NoNote, "Another machine answered at the node's address. That has been resolved, and the node's timeline has the details.")
+		finding, _, _ := strings.Cut(s.n.LastError, stoppedWords)
+		s.n.SetError(node.NoNote, strings.TrimSpace(finding)+" That has been resolved since.")
 	}
 	s.n.DropError(node.NoteOtherMachine)
 }

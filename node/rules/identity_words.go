@@ -116,8 +116,11 @@ func (s *step) describeOther(known node.KnownMachine, other *node.OtherMachine, 
 		reports += ", and the node's own has " + machineText(own)
 	}
 	other.Brief = fmt.Sprintf("Its address leads to %s. Run: %s", whose, cmp.Or(other.Fix, "ferrite node show "+nodeWord(n)))
-	other.Note = fmt.Sprintf("The BMC's address leads to %s. It reports %s. The node is stopped. %s", whose, reports, advice)
+	other.Note = fmt.Sprintf("The BMC's address leads to %s. It reports %s. %s %s", whose, reports, stoppedWords, advice)
 }
+
+// stoppedWords stand between the finding and the advice.
+const stoppedWords = "The node is stopped."
 
 // acceptAdvice leaves the value out. A person reads it from the machine, because the address may be mistyped.
 func (s *step) acceptAdvice(own, seen node.Identity) string {
