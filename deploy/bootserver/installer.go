@@ -120,16 +120,20 @@ func (h *installers) report(ctx context.Context, in installation, sign node.Inst
 	}
 }
 
-// script says what a machine boots that is offered its installer.
-func (h *installers) script(ctx context.Context, n *node.Node, client boot.Client) (boot.Ramdisk, error) {
+// script says what a machine boots that is offered its installer. If that is withheld in a network of ours, the machine asks again, and
+// the node's new record decides whether it may start its disk (H4).
+func (h *installers) script(ctx context.Context, n *node.Node, client boot.Client, inOurs bool) (boot.Ramdisk, error) {
 	in := installationOf(n)
 	asks := node.InstallerSign{
 		Stage: node.InstallAsked, From: client.Addr, BoardSerial: client.BoardSerial,
 		Machine: node.Identity{GUID: node.ParseGUID(client.UUID).OrNone(), Serial: client.Serial},
 	}
-	if err := h.report(ctx, in, asks); errors.Is(err, errOver) {
+	switch err := h.report(ctx, in, asks); {
+	case errors.Is(err, errOver) && inOurs:
+		return boot.Ramdisk{}, errKeptFromDisk
+	case errors.Is(err, errOver):
 		return boot.Ramdisk{}, nil
-	} else if err != nil {
+	case err != nil:
 		return boot.Ramdisk{}, err
 	}
 	return boot.Ramdisk{Node: n.UUID, Script: func(files string) (string, error) {

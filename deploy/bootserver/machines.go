@@ -78,7 +78,7 @@ func (s *Server) Ramdisk(ctx context.Context, mac string, client boot.Client) (b
 		return boot.Ramdisk{}, boot.ErrUnknown
 	}
 	if n.OffersInstaller() {
-		return (&installers{s: s}).script(ctx, n, client)
+		return (&installers{s: s}).script(ctx, n, client, card.InOwnNetwork())
 	}
 	s.noteScript(ctx, n, from)
 	if n.BootsVolume() {

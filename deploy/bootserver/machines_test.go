@@ -63,6 +63,20 @@ func TestAMachineWhoseFlowHasStoppedIsNotSentToItsDiskInOurNetwork(t *testing.T)
 	}
 }
 
+func TestAMachineWhoseInstallerIsWithheldIsNotSentToItsDiskInOurNetwork(t *testing.T) { // H4
+	flow := &node.Intent{Steps: []node.StepSpec{{Step: node.StepBootInstalled}}}
+	n := &node.Node{UUID: uuid, ProvisionState: node.WaitCallBack, Paused: flow}
+	require.True(t, n.OffersInstaller())
+	r := newRig(t, n)
+	r.Do = func(context.Context, string, node.Meta, node.Msg) (any, error) { return node.InstallerWithheld{}, nil }
+	text, _ := r.script(mac)
+	require.Equal(t, boot.FromDisk, text)
+
+	r.store.port.InternalInfo = map[string]any{"provisioning_vif_port_id": "ours"}
+	text, _ = r.script(mac)
+	require.Contains(t, text, "Not yet: the work on this machine has stopped")
+}
+
 func TestWithoutALeaderAMachineAsksAgain(t *testing.T) {
 	r := newRig(t, waiting(node.CleanWait, ""))
 	r.store.noLeader, r.Discovery = errors.New("no leader"), true
