@@ -7,7 +7,6 @@ import (
 	"cmp"
 	"context"
 	"errors"
-	"fmt"
 	"log/slog"
 	"runtime/debug"
 	"sync"
@@ -66,11 +65,21 @@ func (w *Witness) Host(n *node.Node) string {
 	return host
 }
 
+// unreadError keeps a request back like bmc.ErrOtherMachine, but claims no other machine: its own may have drawn a new GUID.
+// It does not wrap its cause, because a retry within the operation would not help.
+type unreadError struct{ cause error }
+
+func (e unreadError) Error() string {
+	return "nothing is sent to this BMC, because its machine's identity looks different, and could not be read in full: " + e.cause.Error()
+}
+
+func (unreadError) Is(target error) bool { return target == bmc.ErrOtherMachine }
+
 // Reconsider implements bmc.Witness.
 func (w *Witness) Reconsider(ctx context.Context, n *node.Node) error {
 	seen, err := w.Identify(ctx, n)
 	if err != nil {
-		return fmt.Errorf("%w, and that could not be identified: %s", bmc.ErrOtherMachine, err.Error()) // not wrapped: a retry would not help
+		return unreadError{err}
 	}
 	if w.Expected(n).Admits(seen) {
 		return nil
