@@ -89,7 +89,7 @@ func (SystemMoved) String() string { return "has the system now, and counts as "
 
 // Stopped says that Ferrite has begun to take the node's BMC or its agent for another machine's, or has kept a step from its disks.
 type Stopped struct {
-	Agent bool
+	Agent bool // what has booted from the node's card, which may also be about to get an installer
 	Disks bool
 	Text  string
 }

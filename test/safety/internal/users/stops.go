@@ -13,9 +13,10 @@ import (
 
 // This file notices that Ferrite takes a machine for another.
 
-// These are in the errors about a foreign agent, about disks, about another machine, and about a command that was kept from it.
+// These are in the errors about a foreign agent or installer, about disks, about another machine, and about a command that was kept from it.
 const (
 	foreignAgent     = "the agent seems to run on"
+	foreignInstaller = "network card seems to be in"
 	keptFromDisks    = "the step was not begun"
 	acceptMachineKey = "accept_machine"
 	keptFromMachine  = "it has another machine than the node"
@@ -26,7 +27,7 @@ func (u *user) noteStop(lastError string) {
 	if u.Pair.Unattended { // H7 judges its stops by the work that they prevent
 		return
 	}
-	agent := strings.Contains(lastError, foreignAgent)
+	agent := strings.Contains(lastError, foreignAgent) || strings.Contains(lastError, foreignInstaller)
 	disks := !agent && strings.Contains(lastError, keptFromDisks)
 	machine := strings.Contains(lastError, acceptMachineKey) || strings.Contains(lastError, keptFromMachine)
 	if agent || disks || machine {
