@@ -65,12 +65,12 @@ func (w *Witness) Host(n *node.Node) string {
 	return host
 }
 
-// unreadError keeps a request back like bmc.ErrOtherMachine, but claims no other machine: its own may have drawn a new GUID.
+// unreadError keeps a request back like bmc.ErrOtherMachine, but is not sure of another machine: the node's own may have drawn a new GUID.
 // It does not wrap its cause, because a retry within the operation would not help.
 type unreadError struct{ cause error }
 
 func (e unreadError) Error() string {
-	return "nothing is sent to this BMC, because its machine's identity looks different, and could not be read in full: " + e.cause.Error()
+	return "nothing is sent to this BMC, because it may have another machine than the node, and its identity could not be read: " + e.cause.Error()
 }
 
 func (unreadError) Is(target error) bool { return target == bmc.ErrOtherMachine }

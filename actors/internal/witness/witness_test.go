@@ -24,6 +24,6 @@ func TestAnUnreadIdentityKeepsACommandBackWithoutAVerdict(t *testing.T) { // I1
 	w := New(Config{Driver: func(*node.Node, string) *bmc.Driver { return &bmc.Driver{Identifier: silent{}} }})
 	err := w.Reconsider(t.Context(), &node.Node{})
 	require.ErrorIs(t, err, bmc.ErrOtherMachine)
-	assert.NotContains(t, err.Error(), "another machine")
+	assert.Contains(t, err.Error(), "may have another machine")
 	assert.Contains(t, err.Error(), context.DeadlineExceeded.Error())
 }
