@@ -129,7 +129,7 @@ bench-ironic: build ## Ferrite beside Debian's Ironic, which it installs with Ma
 	$(BIN) bench ironic --bmcs 200 --wait 75s --out bench/results
 
 .PHONY: bench-weight
-bench-weight: build ## real nodes against bare ones, then 50,000 real ones: an hour and 15 GB of disk in TMPDIR
+bench-weight: build ## real nodes against bare ones, then 50,000 real ones: 15 minutes and 15 GB of disk in TMPDIR
 	$(BIN) bench weight --out bench/results
 	$(BIN) bench weight --sizes 50000 --drive-kb 20 --real-only --only fleets --out bench/results
 
