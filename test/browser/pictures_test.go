@@ -65,6 +65,7 @@ func TestPicturesOfTheDemo(t *testing.T) {
 	p.visit("problems")
 	p.click("Power supply 2: input lost")
 	p.sees(".acknowledgement", "ticket 4711")
+	p.until("document.activeElement.blur() ?? true")
 	p.screenshot("dashboard-problems")
 
 	p.useTheme("dark")
