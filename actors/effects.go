@@ -45,7 +45,7 @@ func (f *Fleet) run(self *seat, line fair.Line, n *node.Node, e node.Effect) {
 			}
 			defer f.slots.Leave(line)
 		}
-		if d, finished := f.perform(n, e); finished {
+		if d, finished := f.perform(n, &e); finished {
 			d.Sight = sight
 			f.conclude(self, line, n, &e, &d, o)
 		} else {
@@ -128,21 +128,34 @@ func refusedEffect(e node.Effect, why string) node.Done {
 }
 
 // perform does the effect. finished false means that shutdown came first and nothing is to be reported.
-func (f *Fleet) perform(n *node.Node, e node.Effect) (d node.Done, finished bool) {
+func (f *Fleet) perform(n *node.Node, e *node.Effect) (d node.Done, finished bool) {
 	defer func() {
 		if p := recover(); p != nil {
 			f.cfg.Logger.Error("an effect failed in our own code", "node", n.UUID, "effect", e.Kind, "panic", p, "stack", string(debug.Stack()))
 			d, finished = node.Done{Err: fmt.Sprintf("internal error: %v", p), Unknown: true}, true
 		}
 	}()
-	if f.cfg.OnEffect != nil {
-		f.cfg.OnEffect(n, e)
+	if e.Kind != node.DrivePower {
+		return f.performOther(n, e)
 	}
-	switch e.Kind {
+	op, end := f.beginPowerChange(n, e) // with few frames below the wait, for the reason that prepare gives
+	defer end()
+	return op.SwitchPower(e)
+}
+
+// observe shows an effect that begins to Config.OnEffect.
+func (f *Fleet) observe(n *node.Node, e *node.Effect) {
+	if f.cfg.OnEffect != nil {
+		f.cfg.OnEffect(n, *e)
+	}
+}
+
+// performOther does an effect that is no power change.
+func (f *Fleet) performOther(n *node.Node, effect *node.Effect) (_ node.Done, finished bool) {
+	f.observe(n, effect)
+	switch e := *effect; e.Kind {
 	case node.HoldOff: // S13: the wait was the whole effect
 		return node.Done{}, true
-	case node.DrivePower:
-		return f.drivePower(n, e)
 	case node.RunStep:
 		return f.runStep(n, e)
 	case node.FollowStep:

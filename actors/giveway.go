@@ -8,6 +8,7 @@ import (
 	"context"
 	"slices"
 
+	"ferrite/actors/internal/operation"
 	"ferrite/node"
 	"ferrite/node/rules"
 	"ferrite/persistence/clusterversion"
@@ -27,13 +28,16 @@ func (f *Fleet) endWait(n *node.Node) {
 	}
 }
 
-// drivePower performs such an effect. It stops reading the machine when another operation has replaced its own.
-func (f *Fleet) drivePower(n *node.Node, e node.Effect) (_ node.Done, finished bool) {
+// beginPowerChange returns what performs such an effect, until end is called. It stops reading the machine when another operation has
+// replaced its own.
+func (f *Fleet) beginPowerChange(n *node.Node, e *node.Effect) (_ *operation.Op, end func()) {
+	f.observe(n, e)
 	ctx, cancel := context.WithCancel(f.ctx)
-	defer cancel()
 	f.switching.Store(e.Op, cancel)
-	defer f.switching.Delete(e.Op)
-	return f.operate(n, e).Until(ctx).Perform(e)
+	return f.operate(n, *e).Until(ctx), func() {
+		f.switching.Delete(e.Op)
+		cancel()
+	}
 }
 
 // endReplaced ends that for the operation of a record, if the next record lacks it.

@@ -46,30 +46,46 @@ func (c *copies) landed() { c.lastTill = time.Time{} }
 
 func (c *copies) left() time.Duration { return max(time.Until(c.lastTill), time.Until(c.spareTill), 0) }
 
-// switchPower is drivePower among late commands. A start waits until no power-off can land. A power-off goes at once, and again
-// if the machine starts while a power-on can land.
-func (o *Op) switchPower(e node.Effect) (node.Done, bool) {
+// SwitchPower performs a power change among late commands. A start waits until no power-off can land. A power-off goes at once, and
+// again if the machine starts while a power-on can land.
+//
+// A whole fleet may wait below this call. So it takes a pointer, and leaves the rest to functions that have not begun then.
+func (o *Op) SwitchPower(e *node.Effect) (done node.Done, finished bool) {
+	o.turnUsed = e.Again
 	d := o.r.Driver(o.n, "power")
-	if d == nil || d.Power == nil || d.Caps.Retry == 0 {
-		return o.drivePower(e)
+	mayComeLate := d != nil && d.Power != nil && d.Caps.Retry != 0
+	end := time.Now().Add(e.Outlast)
+	if mayComeLate && !o.beginAmongCopies(e, end) {
+		done.ReadErr = "the machine was not started: an earlier power-off could still take effect, and another request has ended the wait for it"
+		done.Lingers = o.copies.left()
+		return done, o.r.Waits.Err() == nil
 	}
 
-	end := time.Now().Add(e.Outlast)
+	done, finished = o.drivePower(*e)
+	if mayComeLate {
+		finished = o.endAmongCopies(d, e, end, &done, finished)
+	}
+	return done, finished
+}
+
+// beginAmongCopies notes a former owner's command, and reports whether the effect may begin.
+func (o *Op) beginAmongCopies(e *node.Effect, end time.Time) bool {
 	o.copies.late = e.Late
 	if e.Again {
 		o.copies.sent()
 	}
-	if e.Act.Final() == node.PowerOn && e.Outlast > 0 && !o.awaitLateOff(end) {
-		const text = "the machine was not started: an earlier power-off could still take effect, and another request has ended the wait for it"
-		return node.Done{ReadErr: text, Lingers: o.copies.left()}, o.r.Waits.Err() == nil
-	}
+	awaitsOff := e.Act.Final() == node.PowerOn && e.Outlast > 0
+	return !awaitsOff || o.awaitLateOff(end)
+}
 
-	done, finished := o.drivePower(e)
+// endAmongCopies switches off again a machine that starts late, and completes the outcome. It returns whether the effect has finished.
+func (o *Op) endAmongCopies(d *bmc.Driver, first *node.Effect, end time.Time, done *node.Done, finished bool) bool {
+	e := *first
 	isOff := func() bool { return finished && e.Want == node.PowerOff && done.State == node.PowerOff }
 	for isOff() && o.startsBefore(d, end) {
 		o.copies.landed()
 		e.Again, e.Grace = false, 0
-		done, finished = o.drivePower(e)
+		*done, finished = o.drivePower(e)
 		done.Already = false
 	}
 	if done.State == e.Want || done.OtherWay {
@@ -77,7 +93,7 @@ func (o *Op) switchPower(e node.Effect) (node.Done, bool) {
 	}
 	done.Lingers = o.copies.left()
 	watchGoesOn := e.Want == node.PowerOff && time.Now().Before(end) && o.r.Waits.Err() != nil // under the next owner
-	return done, finished && !watchGoesOn
+	return finished && !watchGoesOn
 }
 
 // awaitLateOff waits, and returns false if a request or a shutdown came first.

@@ -117,8 +117,7 @@ func Clock(d *bmc.Driver, most time.Duration) *queuetime.Clock {
 func (o *Op) Perform(e node.Effect) (done node.Done, finished bool) {
 	switch e.Kind {
 	case node.DrivePower:
-		o.turnUsed = e.Again
-		return o.switchPower(e)
+		return o.SwitchPower(&e)
 	case node.Verify:
 		return o.verify()
 	case node.AwaitOff:
