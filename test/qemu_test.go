@@ -4,7 +4,9 @@
 package test
 
 import (
+	"bytes"
 	"fmt"
+	"io"
 	"net/http"
 	"net/http/httptest"
 	"os"
@@ -16,6 +18,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"ferrite/deploy/boot"
 	"ferrite/internal/testkit/testwait"
 	"ferrite/test/internal/rig"
 )
@@ -170,6 +173,40 @@ func TestQemuBootsByDHCP(t *testing.T) {
 			runAs(t, "socat", nil, "TCP4-LISTEN:6385,fork,reuseaddr", "TCP4:"+strings.TrimPrefix(b.api, "http://"))
 			b.bootGuest(firmware, b.fleet.MAC(0), card(b)...)
 			require.Contains(t, b.p.out.String(), "fetched iPXE by TFTP")
+		})
+	}
+}
+
+func TestQemuWaitsAtAWithheldCD(t *testing.T) { // H4
+	folder, parts, template, iso := guestFolder(t), t.TempDir(), t.TempDir()+"/template", t.TempDir()+"/cd.iso"
+	out, err := exec.Command("cp", folder+"/kernel", folder+"/ramdisk", "/usr/lib/grub/x86_64-efi/monolithic/gcdx64.efi",
+		"/usr/lib/ISOLINUX/isolinux.bin", "/usr/lib/syslinux/modules/bios/ldlinux.c32", parts).CombinedOutput() // Build moves its files
+	require.NoError(t, err, "%s", out)
+	require.NoError(t, boot.Template{
+		Kernel: parts + "/kernel", Ramdisk: parts + "/ramdisk", Bootloader: parts + "/gcdx64.efi",
+		ISOLINUX: parts + "/isolinux.bin", LDLinux: parts + "/ldlinux.c32",
+	}.Build(template, t.TempDir()))
+	built, err := os.ReadFile(template)
+	require.NoError(t, err)
+	cd, err := boot.OpenISO(bytes.NewReader(built), int64(len(built)), boot.Params{Withheld: true}, nil)
+	require.NoError(t, err)
+	content, err := io.ReadAll(cd)
+	require.NoError(t, err)
+	require.NoError(t, os.WriteFile(iso, content, 0o600))
+
+	cursorMoves := regexp.MustCompile(`\x1b\[[0-9;]*[a-zA-Z]`)
+	for _, firmware := range []string{"uefi", "bios"} {
+		t.Run(firmware, func(t *testing.T) {
+			b := &bootSite{site: &site{t: t}}
+			guest := b.startGuest(firmware, "-drive", "if=none,id=cd,media=cdrom,file="+iso, "-device", "ide-cd,drive=cd,bootindex=1")
+			screen := func() string { return strings.Join(strings.Fields(cursorMoves.ReplaceAllString(guest.out.String(), "")), " ") }
+			testwait.Within(t, 5*time.Minute, "the boot loader's message", func() bool { return strings.Contains(screen(), "Ferrite has stopped") })
+			select {
+			case <-guest.done:
+				t.Fatal("the machine has restarted")
+			case <-time.After(10 * time.Second):
+			}
+			require.Regexp(t, `in this network\.( boot:)?$`, screen(), "the firmware has gone on")
 		})
 	}
 }

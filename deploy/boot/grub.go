@@ -21,6 +21,9 @@ func GRUB(p Params) (string, error) {
 		words[i] = "'" + strings.ReplaceAll(w, `"`, "") + "'" // GRUB would escape double quotes, and adds its own where there is a blank
 	}
 	text := "linux /vmlinuz " + strings.Join(words, " ") + "\ninitrd " + p.initrds(" ") + "\nboot\n"
+	if p.Withheld {
+		text = "echo " + withheldText + "\nsleep 86400\n" // GRUB then waits at its prompt, which clears the screen
+	}
 	if len(text) > GRUBSize {
 		return "", fmt.Errorf("boot: the kernel's parameters take %d bytes of a CD's grub.cfg: wanted %d at most; shorten kernel_append_params", len(text), GRUBSize)
 	}

@@ -31,8 +31,12 @@ func isolinuxConfig(p Params) ([]byte, error) {
 	if limit := maxCommandLine - len(p.initrds(",")) + len("/initrd"); len(line) > limit {
 		return nil, fmt.Errorf("boot: the kernel's parameters take %d bytes: wanted %d at most for a BIOS boot; shorten kernel_append_params", len(line), limit)
 	}
+	text := "default boot\nlabel boot\nlinux /vmlinuz\ninitrd " + p.initrds(",") + "\nappend " + line
+	if p.Withheld {
+		text = "say " + withheldText + "\nprompt 1"
+	}
 	config := bytes.Repeat([]byte{'\n'}, isolinuxConfigSize)
-	copy(config, "default boot\nlabel boot\nlinux /vmlinuz\ninitrd "+p.initrds(",")+"\nappend "+line)
+	copy(config, text)
 	return config, nil
 }
 

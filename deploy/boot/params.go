@@ -22,7 +22,11 @@ type Params struct {
 	Media      string // publisher id of the CD that this is for, "" = booted from the network
 	Append     string // kernel_append_params: words of the site's own
 	Trust      []byte // the result of TrustArchive, booted as a second initrd; nil = none
+	Withheld   bool   // a CD's boot loader starts nothing and waits, so the firmware does not go on to the disk
 }
+
+// withheldText is on the screen of a machine whose CD starts nothing.
+const withheldText = "Ferrite has stopped this installation. The system on the disk must not start in this network."
 
 // Validate reports a parameter that no boot loader could be given.
 func (p Params) Validate() error {

@@ -6,12 +6,15 @@ package bootserver
 import (
 	"context"
 	"io"
+	"slices"
 	"sync"
 	"sync/atomic"
 	"time"
 
 	"ferrite/deploy/boot"
 	"ferrite/node"
+	"ferrite/node/inventory"
+	"ferrite/persistence"
 )
 
 const (
@@ -20,6 +23,8 @@ const (
 	bootedBytes = 32 << 20
 	// countLife is how long a conductor adds up the reads of one installation.
 	countLife = time.Hour
+	// verdictWait is how long a read waits for the node's owner to say whether it withholds the installer. A BMC times out quickly.
+	verdictWait = time.Second
 )
 
 // readCounts has the bytes that this conductor has served of the CDs which are not known to have booted.
@@ -35,7 +40,7 @@ func (c *readCounts) of(in installation) *atomic.Int64 {
 
 // PrepareInstaller makes sure that the CD of a node's installer can be served. After wait it returns image.ErrPending.
 func (s *Server) PrepareInstaller(ctx context.Context, n *node.Node, wait time.Duration) error {
-	cd, err := s.openInstallerCD(ctx, installationOf(n), s.URL, wait)
+	cd, err := s.openInstallerCD(ctx, installationOf(n), installationOf(n).params(s.URL), wait)
 	if err != nil {
 		return err
 	}
@@ -44,9 +49,9 @@ func (s *Server) PrepareInstaller(ctx context.Context, n *node.Node, wait time.D
 
 // openInstallerCD returns a vendor's ISO image, or one made of a kernel and an initrd. No BMC is sent to the source of an image, where
 // the conductors could neither see its boot nor end it.
-func (s *Server) openInstallerCD(ctx context.Context, in installation, base string, wait time.Duration) (io.ReadSeekCloser, error) {
+func (s *Server) openInstallerCD(ctx context.Context, in installation, params boot.Params, wait time.Duration) (io.ReadSeekCloser, error) {
 	if in.ISO == "" {
-		return s.openMadeISO(ctx, in.n, bootFiles{in.Kernel, in.Initrd}, in.params(base), wait)
+		return s.openMadeISO(ctx, in.n, bootFiles{in.Kernel, in.Initrd}, params, wait)
 	}
 	f, err := boot.Open(in.ISO, s.Folders)
 	if f.URL != "" {
@@ -59,15 +64,18 @@ func (s *Server) openInstallerCD(ctx context.Context, in installation, base stri
 // because that is in memory by then.
 func (h *installers) serveCD(q installerRequest) error {
 	inMemory := q.ISO == "" && q.Stage.Reached(node.InstallRunning)
-	if !q.n.InstallerMayRun() || inMemory {
+	params := q.params(q.base)
+	params.Withheld = h.holdsMachine(q)
+	if over := !q.n.InstallerMayRun() || inMemory; over && !params.Withheld {
 		return errOver
 	}
-	cd, err := h.s.openInstallerCD(q.r.Context(), q.installation, q.base, cacheWait)
+	cd, err := h.s.openInstallerCD(q.r.Context(), q.installation, params, cacheWait)
 	if err != nil {
 		return err
 	}
 	defer cd.Close()
-	if !q.n.StartedForInstaller() || q.Stage.Reached(node.InstallBooted) { // a BMC may read all of it at the insertion
+	awaitsStart := q.n.InstallerMayRun() && !q.n.StartedForInstaller() // a BMC may read all of it at the insertion
+	if awaitsStart || q.Stage.Reached(node.InstallBooted) {
 		q.send(cd)
 		return nil
 	}
@@ -79,6 +87,33 @@ func (h *installers) serveCD(q installerRequest) error {
 		return h.report(q.r.Context(), q.installation, node.InstallerSign{Stage: node.InstallBooted, From: q.client})
 	}})
 	return nil
+}
+
+// holdsMachine reports whether a CD of our own must keep its machine in the boot loader, because the installer is withheld in a network
+// of ours (H4). A read error would send the machine to its disk, and neither maintenance nor doubt lets the conductor switch it off.
+func (h *installers) holdsMachine(q installerRequest) bool {
+	if q.ISO != "" || q.Stage.Reached(node.InstallBooted) || !q.n.KeptFromDisk() || !h.s.inOwnNetwork(q.n) {
+		return false
+	}
+	switch {
+	case !q.n.InstallerMayRun():
+		return true
+	case !q.n.StartedForInstaller():
+		return false
+	case q.Failed(), q.n.Maintenance:
+		return true
+	}
+	ctx, cancel := context.WithTimeout(q.r.Context(), verdictWait)
+	defer cancel()
+	// This stage records nothing. Without an answer the boot goes on, up to the limit of bootWatch.
+	reply, _ := h.s.Do(ctx, q.n.UUID, node.Meta{}, node.InstallerSign{Secret: q.Secret, Stage: node.InstallOffered})
+	return reply == node.InstallerWithheld{}
+}
+
+// inOwnNetwork reports whether a node's machine may be in a network of ours.
+func (s *Server) inOwnNetwork(n *node.Node) bool {
+	store, err := s.Store()
+	return err != nil || n.CleanUp().Ports || slices.ContainsFunc(persistence.Of[inventory.Port](store, n.UUID), (*inventory.Port).InOwnNetwork)
 }
 
 // bootWatch reads a CD, and passes nothing on beyond a limit before booted has succeeded.

@@ -19,6 +19,9 @@ const (
 	cdRange  = 64 << 10 // bytes of one request
 )
 
+// errAtPrompt ends a boot for good: GRUB does not return to the firmware.
+var errAtPrompt = errors.New("its grub.cfg names no kernel, so GRUB waits at its prompt")
+
 // cd reads an ISO 9660 image by ranges, as a BMC does. It shares no code with the image writer. The first error sticks.
 type cd struct {
 	farm *Farm
@@ -95,7 +98,7 @@ func (m *machine) loadCD(url string) (*ramdisk, error) {
 		}
 	}
 	if c.err != nil || r == nil {
-		return nil, fmt.Errorf("booting the virtual CD: %w", cmp.Or(c.err, errors.New("its grub.cfg names no kernel")))
+		return nil, fmt.Errorf("booting the virtual CD: %w", cmp.Or(c.err, errAtPrompt))
 	}
 	return r, nil
 }

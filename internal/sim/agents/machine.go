@@ -135,6 +135,8 @@ func (m *machine) boot(life int, device string, try int) {
 	}
 	r, err := m.load(device)
 	switch {
+	case errors.Is(err, errAtPrompt):
+		m.moves(life, Nothing, err.Error())
 	case err != nil && try < bootTries:
 		if m.moves(life, Firmware, err.Error()) {
 			m.farm.later(m.farm.cfg.pause(bootPause), func() { m.boot(life, device, try+1) })
