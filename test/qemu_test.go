@@ -199,7 +199,9 @@ func TestQemuWaitsAtAWithheldCD(t *testing.T) { // H4
 		t.Run(firmware, func(t *testing.T) {
 			b := &bootSite{site: &site{t: t}}
 			guest := b.startGuest(firmware, "-drive", "if=none,id=cd,media=cdrom,file="+iso, "-device", "ide-cd,drive=cd,bootindex=1")
-			screen := func() string { return strings.Join(strings.Fields(cursorMoves.ReplaceAllString(guest.out.String(), "")), " ") }
+			screen := func() string {
+				return strings.Join(strings.Fields(cursorMoves.ReplaceAllString(guest.out.String(), "")), " ")
+			}
 			testwait.Within(t, 5*time.Minute, "the boot loader's message", func() bool { return strings.Contains(screen(), "Ferrite has stopped") })
 			select {
 			case <-guest.done:
