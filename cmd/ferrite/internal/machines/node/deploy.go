@@ -126,7 +126,8 @@ func (d *deployCommand) run(c *cobra.Command, args []string) error {
 	}
 	if order.Installer != nil {
 		d.Hint = func(failed []string) string {
-			return fmt.Sprintf("an installer that has failed may have left a system, so check '%s' and add --reinstall to run one again", hostrange.Fold(failed))
+			return fmt.Sprintf("check '%s' before you try again: where an installer has run, it may have left a system, and a new one needs --reinstall",
+				hostrange.Fold(failed))
 		}
 	}
 	if err := d.offer(c, api, order, names); err != nil {
