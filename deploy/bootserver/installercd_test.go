@@ -42,7 +42,7 @@ func TestAWithheldCDKeepsItsMachineInTheBootLoaderInOurNetwork(t *testing.T) { /
 			r.store.port.InternalInfo = map[string]any{"provisioning_vif_port_id": "ours"}
 			r.Do = func(context.Context, string, node.Meta, node.Msg) (any, error) { return nil, nil }
 			cd := r.get(url).Body.String()
-			require.True(t, strings.Contains(cd, installerEnd))
+			require.Equal(t, 1, strings.Count(cd, installerEnd))
 			at := strings.Index(cd, "linux /vmlinuz '")
 			grubConfig := func() string {
 				w, request := httptest.NewRecorder(), httptest.NewRequest(http.MethodGet, url, nil)
@@ -55,7 +55,7 @@ func TestAWithheldCDKeepsItsMachineInTheBootLoaderInOurNetwork(t *testing.T) { /
 			row.change(n)
 			r.Do = func(context.Context, string, node.Meta, node.Msg) (any, error) { return row.verdict, row.refusal }
 			require.Contains(t, grubConfig(), "echo Ferrite has stopped")
-			require.False(t, strings.Contains(r.get(url).Body.String(), installerEnd), "S19: a boot loader may have read the earlier configuration")
+			require.Zero(t, strings.Count(r.get(url).Body.String(), installerEnd), "S19: a boot loader may have read the earlier configuration")
 
 			r.store.port.InternalInfo = nil
 			require.NotContains(t, grubConfig(), "echo", "in another network the machine may start its disk")
