@@ -134,7 +134,9 @@ func (n *Node) PausedByMaintenance() bool {
 		return false
 	}
 	startsMachine := p.Stopped != "" && p.OnBMC() // it would stay off for the whole maintenance
-	if p.Stop || startsMachine || n.ProvisionState.Flow().Inventory {
+	in, _ := n.Installation()
+	cdWithheld := p.Waits == WaitInstallerBoot && p.Inserted && in.Failed() // the machine is about to start its disk (H4)
+	if p.Stop || startsMachine || cdWithheld || n.ProvisionState.Flow().Inventory {
 		return false
 	}
 	forAgent := p.Agent && p.Waits != WaitPerson

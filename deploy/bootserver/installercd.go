@@ -90,7 +90,7 @@ func (h *installers) serveCD(q installerRequest) error {
 }
 
 // holdsMachine reports whether a CD of our own must keep its machine in the boot loader, because the installer is withheld in a network
-// of ours (H4). A read error would send the machine to its disk, and neither maintenance nor doubt lets the conductor switch it off.
+// of ours (H4). A read error would send the machine to its disk, and in doubt the conductor cannot switch it off.
 func (h *installers) holdsMachine(q installerRequest) bool {
 	if q.ISO != "" || q.Stage.Reached(node.InstallBooted) || !q.n.KeptFromDisk() || !h.s.inOwnNetwork(q.n) {
 		return false
@@ -100,12 +100,12 @@ func (h *installers) holdsMachine(q installerRequest) bool {
 		return true
 	case !q.n.StartedForInstaller():
 		return false
-	case q.Failed(), q.n.Maintenance:
+	case q.Failed():
 		return true
 	}
 	ctx, cancel := context.WithTimeout(q.r.Context(), verdictWait)
 	defer cancel()
-	// This stage records nothing. Without an answer the boot goes on, up to the limit of bootWatch.
+	// This stage is no sign of life. Without an answer the boot goes on, up to the limit of bootWatch.
 	reply, _ := h.s.Do(ctx, q.n.UUID, node.Meta{}, node.InstallerSign{Secret: q.Secret, Stage: node.InstallOffered})
 	return reply == node.InstallerWithheld{}
 }

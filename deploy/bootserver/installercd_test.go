@@ -26,7 +26,6 @@ func TestAWithheldCDKeepsItsMachineInTheBootLoaderInOurNetwork(t *testing.T) { /
 		refusal error
 	}{
 		"its owner withholds it": {func(*node.Node) {}, node.InstallerWithheld{}, nil},
-		"maintenance":            {func(n *node.Node) { n.Maintenance = true }, nil, over},
 		"the flow has failed":    {func(n *node.Node) { n.ProvisionState, n.Paused = node.DeployFailed, nil }, nil, over},
 	} {
 		t.Run(name, func(t *testing.T) {

@@ -183,6 +183,25 @@ func TestAFailedInstallerIsSwitchedOffOnlyInOurNetwork(t *testing.T) {
 	}
 }
 
+func TestMaintenanceEndsAnInstallationOnlyIfItsCDBootsInOurNetwork(t *testing.T) { // H4
+	for _, row := range []struct {
+		cd, inOurs bool
+		state      node.State
+		power      node.PowerState
+	}{
+		{true, true, node.DeployFailed, node.PowerOff},
+		{true, false, node.WaitCallBack, node.PowerOn},
+		{false, true, node.WaitCallBack, node.PowerOn},
+	} {
+		s := newInstalling(t).onASwitch().reach()
+		s.n.Paused.Inserted, s.env.Facts.Wiring.OwnPorts = row.cd, row.inOurs
+		s.must(node.SetMaintenance{On: true})
+		d, err := s.send(node.InstallerSign{Secret: "s", Stage: node.InstallBooted})
+		require.True(t, err != nil || d.Reply == node.InstallerWithheld{}, "%+v: no installer starts in maintenance", row)
+		require.Equal(t, []any{row.state, row.power}, []any{s.n.ProvisionState, s.n.PowerState}, "%+v", row)
+	}
+}
+
 func TestAFinishedInstallationKeepsItsPowerAndCanBeStartedAfterAFailure(t *testing.T) {
 	s := newInstalling(t).onASwitch().reach(node.InstallFinished)
 	for _, target := range []node.PowerState{node.PowerOff, node.Rebooting} {

@@ -4,6 +4,7 @@
 package rules
 
 import (
+	"cmp"
 	"crypto/subtle"
 	"slices"
 	"time"
@@ -50,7 +51,7 @@ func (s *step) onInstallerSign(m node.InstallerSign) (node.Decision, error) {
 	case elsewhere != "":
 		in.Fail("the installer is withheld. " + elsewhere)
 		s.d.Reply = node.InstallerWithheld{}
-	case len(obstacles) > 0 && obstacles[0].Via != gate.Own:
+	case len(obstacles) > 0 && (obstacles[0].Via != gate.Own || s.bootsCDInOurNetwork()):
 		in.Fail("the installer is withheld. " + protection.Describe(n, obstacles))
 		s.d.Reply = node.InstallerWithheld{}
 	case len(obstacles) > 0:
@@ -67,6 +68,12 @@ func (s *step) onInstallerSign(m node.InstallerSign) (node.Decision, error) {
 		s.look(p)
 	}
 	return s.commit()
+}
+
+// bootsCDInOurNetwork reports whether the machine cannot wait for the end of a maintenance. iPXE asks again, but a machine whose CD fails
+// goes on to its disk (H4).
+func (s *step) bootsCDInOurNetwork() bool {
+	return s.env.Facts.Wiring.OwnPorts && cmp.Or(s.n.Paused, s.n.Intent).Inserted
 }
 
 // startedInstaller reports whether the open power-on has taken effect, because the installer that it starts has booted.
