@@ -136,6 +136,11 @@ func (n *Node) StartedForInstaller() bool {
 	return i.Switches() == PowerOn || !i.Pending(PartOn)
 }
 
+// AwaitsInstallerCD reports whether the flow waits for its machine to boot the installer from a CD.
+func (n *Node) AwaitsInstallerCD() bool {
+	return n.Paused != nil && n.Paused.Waits == WaitInstallerBoot && n.Paused.Inserted
+}
+
 // OffersInstaller reports whether a boot from the network gets the installer now.
 func (n *Node) OffersInstaller() bool {
 	if !n.StartedForInstaller() || cmp.Or(n.Paused, n.Intent).Media {

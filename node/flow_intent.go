@@ -135,7 +135,7 @@ func (n *Node) PausedByMaintenance() bool {
 	}
 	startsMachine := p.Stopped != "" && p.OnBMC() // it would stay off for the whole maintenance
 	in, _ := n.Installation()
-	cdWithheld := p.Waits == WaitInstallerBoot && p.Inserted && in.Failed() // the machine is about to start its disk (H4)
+	cdWithheld := n.AwaitsInstallerCD() && in.Failed() // the machine is about to start its disk (H4)
 	if p.Stop || startsMachine || cdWithheld || n.ProvisionState.Flow().Inventory {
 		return false
 	}

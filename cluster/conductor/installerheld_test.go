@@ -32,13 +32,14 @@ func TestMaintenanceDuringTheBootOfAnInstallersCDStartsNoDiskInOurNetwork(t *tes
 				asked := client.Deployment{Installer: installer(r, "poweroff\n"+callsDone)}
 				r.install(202, name, asked)
 				r.runs(0, agents.Firmware)
+				started := time.Now()
 				r.settles(name, "wait call-back")
 				require.Len(t, cloud.Ports(), 2, "the tenant's and ours")
 
 				r.want(202, "PUT", "nodes/"+name+"/maintenance", `{"reason":"wrong machine?"}`)
-				r.settles(name, "deploy failed", `"power_state":"power off"`, `"maintenance":true`, "withheld. The node is in maintenance.")
+				r.settles(name, "deploy failed", `"power_state":"power off"`, `"maintenance":true`, "put into maintenance before its CD")
 				require.Len(t, cloud.Ports(), 1, "the machine has left our network")
-				require.Zero(t, r.farm.Look(0).Installs)
+				require.Less(t, time.Since(started), 10*time.Second, "nothing waits for the firmware to read the CD")
 
 				r.want(202, "DELETE", "nodes/"+name+"/maintenance", "")
 				asked.Installer.Reinstall = true

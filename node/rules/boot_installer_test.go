@@ -183,21 +183,21 @@ func TestAFailedInstallerIsSwitchedOffOnlyInOurNetwork(t *testing.T) {
 	}
 }
 
-func TestMaintenanceEndsAnInstallationOnlyIfItsCDBootsInOurNetwork(t *testing.T) { // H4
+func TestMaintenanceEndsAnInstallationOnlyIfItsCDHasYetToBootInOurNetwork(t *testing.T) { // H4
 	for _, row := range []struct {
 		cd, inOurs bool
+		stage      node.InstallStage
 		state      node.State
 		power      node.PowerState
 	}{
-		{true, true, node.DeployFailed, node.PowerOff},
-		{true, false, node.WaitCallBack, node.PowerOn},
-		{false, true, node.WaitCallBack, node.PowerOn},
+		{true, true, node.InstallOffered, node.DeployFailed, node.PowerOff},
+		{true, true, node.InstallBooted, node.WaitCallBack, node.PowerOn},
+		{true, false, node.InstallOffered, node.WaitCallBack, node.PowerOn},
+		{false, true, node.InstallOffered, node.WaitCallBack, node.PowerOn},
 	} {
-		s := newInstalling(t).onASwitch().reach()
+		s := newInstalling(t).onASwitch().reach(row.stage)
 		s.n.Paused.Inserted, s.env.Facts.Wiring.OwnPorts = row.cd, row.inOurs
 		s.must(node.SetMaintenance{On: true})
-		d, err := s.send(node.InstallerSign{Secret: "s", Stage: node.InstallBooted})
-		require.True(t, err != nil || d.Reply == node.InstallerWithheld{}, "%+v: no installer starts in maintenance", row)
 		require.Equal(t, []any{row.state, row.power}, []any{s.n.ProvisionState, s.n.PowerState}, "%+v", row)
 	}
 }

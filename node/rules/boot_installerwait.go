@@ -4,7 +4,6 @@
 package rules
 
 import (
-	"cmp"
 	"crypto/subtle"
 	"slices"
 	"time"
@@ -51,7 +50,7 @@ func (s *step) onInstallerSign(m node.InstallerSign) (node.Decision, error) {
 	case elsewhere != "":
 		in.Fail("the installer is withheld. " + elsewhere)
 		s.d.Reply = node.InstallerWithheld{}
-	case len(obstacles) > 0 && (obstacles[0].Via != gate.Own || s.bootsCDInOurNetwork()):
+	case len(obstacles) > 0 && obstacles[0].Via != gate.Own:
 		in.Fail("the installer is withheld. " + protection.Describe(n, obstacles))
 		s.d.Reply = node.InstallerWithheld{}
 	case len(obstacles) > 0:
@@ -70,10 +69,20 @@ func (s *step) onInstallerSign(m node.InstallerSign) (node.Decision, error) {
 	return s.commit()
 }
 
-// bootsCDInOurNetwork reports whether the machine cannot wait for the end of a maintenance. iPXE asks again, but a machine whose CD fails
-// goes on to its disk (H4).
-func (s *step) bootsCDInOurNetwork() bool {
-	return s.env.Facts.Wiring.OwnPorts && cmp.Or(s.n.Paused, s.n.Intent).Inserted
+// withholdCDInMaintenance fails an installation whose CD has yet to boot in a network of ours. Maintenance lets no installer start, and
+// stops the timeout. iPXE asks again, but a machine whose CD fails goes on to its disk (H4), also while no conductor runs.
+func (s *step) withholdCDInMaintenance() {
+	n := s.n
+	in, _ := n.Installation()
+	unbooted := n.AwaitsInstallerCD() && !endsWait(in, node.WaitInstallerBoot)
+	if !n.Maintenance || !unbooted || !s.env.Facts.Wiring.OwnPorts {
+		return
+	}
+	in.Fail("the installer is withheld, because the node was put into maintenance before its CD had booted")
+	in.KeepIn(n)
+	if n.Intent == nil { // otherwise lookAgain follows that operation
+		s.look(n.Paused)
+	}
 }
 
 // startedInstaller reports whether the open power-on has taken effect, because the installer that it starts has booted.

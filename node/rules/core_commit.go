@@ -66,6 +66,7 @@ func (s *step) settleUse() {
 func (s *step) settleMachine() {
 	s.reviewStandby()
 	s.lookAgain()
+	s.withholdCDInMaintenance()
 	s.keepDisks()
 	s.keepErasure()
 	s.noteUnprotected()
