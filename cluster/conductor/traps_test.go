@@ -36,6 +36,7 @@ func TestTrapsReachTheOwner(t *testing.T) {
 	slow.Test(t, "it waits for real conductors")
 	f := simulatedFrom(t, 2, netip.MustParseAddr("127.0.0.1"))
 	cs := several(t, 2, func(_ int, c *Config) { c.SyncInterval, c.PETListen = 10*time.Minute, "127.0.0.1:0" })
+	agree(t, cs...) // a trap is sent once, and is lost while its node moves
 	for i := range 2 {
 		body := simulatedNode(f, i, fmt.Sprintf("m%d", i), "")
 		if i == 0 {
