@@ -203,6 +203,10 @@ func (m *virtualMachine) checkPower() {
 		require.Equal(m.t, state, m.power())
 	}
 
+	// A long silence can end in a power failure, whose recovery believes what it reads. The next reading gives the retries back.
+	m.e.await(m.name, map[string]any{"maintenance": false})
+	m.awaitSync()
+
 	m.write("power", "on")
 	testwait.Within(m.t, recovery, "the power sync's correction", func() bool { return m.power() == "off" })
 	m.e.await(m.name, power("power off"))
