@@ -6,6 +6,7 @@ package rules
 import (
 	"cmp"
 	"fmt"
+	"maps"
 	"os"
 	"runtime/debug"
 	"slices"
@@ -30,12 +31,13 @@ func init() { debug.SetGCPercent(1000) }
 type tally struct {
 	stories, deployments, commits int
 	reached                       map[string]int
+	judged                        map[string]bool
 	stops                         map[laws.Row]int
 	totals                        map[total]int
 }
 
 func newTally() *tally {
-	return &tally{stops: laws.NoStops(), reached: map[string]int{}, totals: map[total]int{}}
+	return &tally{stops: laws.NoStops(), reached: map[string]int{}, judged: map[string]bool{}, totals: map[total]int{}}
 }
 
 // play runs the story of a seed, and ends the test if that fails.
@@ -52,6 +54,7 @@ func (sum *tally) playStory(t *testing.T, seed uint64, story plot.Story) {
 	for what, times := range r.Reached {
 		sum.reached[what] += times
 	}
+	maps.Copy(sum.judged, r.Judged)
 	for row, times := range r.Stops {
 		sum.stops[row] += times
 	}
@@ -102,6 +105,7 @@ func TestFixedStoriesBreakNothing(t *testing.T) {
 	for _, repair := range timeline.Repairs {
 		assert.Positive(t, sum.reached[string(repair)], repair)
 	}
+	t.Run("each request is searched or listed", func(t *testing.T) { checkRequests(t, sum.judged) })
 }
 
 func TestRareStoriesBreakNothing(t *testing.T) {

@@ -61,6 +61,7 @@ func (s *Site) Create(place int, prepare func(*node.Node)) {
 		s.Fail(n, fmt.Errorf("search: a node cannot be created: %w", err))
 		return
 	}
+	s.Accepted[node.CreateNode{}.MsgName()] = true
 	prepare(d.Node)
 	if card := n.Machine.Cards[0]; !n.Spec.Portless && s.holderOf(card) == nil {
 		n.card = card

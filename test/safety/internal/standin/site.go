@@ -31,7 +31,8 @@ type Site struct {
 	Stops       map[laws.Row]int
 	Commits     int
 	Deployments int
-	Reached     map[string]int // how often the states and the rare paths were reached
+	Reached     map[string]int  // how often the states and the rare paths were reached
+	Accepted    map[string]bool // the names of the messages that have led to a commit
 
 	world       *model.World
 	self        node.Owner
@@ -74,7 +75,7 @@ var start = time.Date(2026, 1, 1, 0, 0, 0, 0, time.UTC)
 // New returns a site without nodes, and starts its timers.
 func New(w *model.World) *Site {
 	s := &Site{Policy: policy, world: w, self: node.Owner{Name: "c1", Incarnation: 1}, Reached: map[string]int{}}
-	s.Stops = laws.NoStops()
+	s.Stops, s.Accepted = laws.NoStops(), map[string]bool{}
 	s.every(tendPause, s.tend)
 	s.every(syncPause, s.Sync)
 	return s
@@ -138,6 +139,7 @@ func (s *Site) send(n *Node, meta node.Meta, m node.Msg, edit func(*Record)) (no
 	if step.Refusal != nil || step.Node == nil {
 		return step.Decision, step.Refusal
 	}
+	s.Accepted[m.MsgName()] = true
 	if edit != nil {
 		edit(&n.Record)
 	}
