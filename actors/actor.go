@@ -396,7 +396,8 @@ func (a *nodeActor) step(meta node.Meta, m node.Msg) (node.Decision, error) {
 	}
 
 	env := node.Env{
-		Now: a.f.cfg.Clock().UTC(), Self: a.f.cfg.Self, ID: uuid.NewString(), Meta: meta, Policy: a.f.policy(), Facts: node.Facts{Drivers: a.f.skills},
+		Now: a.f.cfg.Clock().UTC(), Self: a.f.cfg.Self, ID: uuid.NewString(), Meta: meta, Policy: a.f.policy(),
+		Facts: node.Facts{Drivers: a.f.skills, ClusterVersion: a.f.clusterVersion()},
 	}
 	if a.n != nil && a.n.Quarantined == "" && !releases(a.n) { // it may be the driver's own code that fails on this node
 		env.Facts = a.f.here().facts(a.n, m)

@@ -12,7 +12,6 @@ import (
 	"ferrite/node/inventory"
 	"ferrite/node/rootdevice"
 	"ferrite/persistence"
-	"ferrite/persistence/clusterversion"
 )
 
 // driver returns the driver of a node's interface kind; nil = there is none, or it is disabled.
@@ -34,17 +33,7 @@ func (f viewpoint) facts(n *node.Node, m node.Msg) node.Facts {
 	x.Shared = f.cfg.Machines.Shared(n)
 	x.BootServers = f.bootServers(n)
 	x.Unconfirmed = f.unconfirmed(n, x.Trust)
-	x.DrawsDeployments = f.has(clusterversion.DeploymentURLs)
-	x.NotesCopies = f.has(clusterversion.LateCopies)
-	x.CountsSelfOffs = f.has(clusterversion.SelfOffs)
-	x.SparesUpdates = f.has(clusterversion.BrokenUpdates)
-	x.SparesRepairs = f.has(clusterversion.SparedRepairs)
-	x.TimesRenames = f.has(clusterversion.RenameTimes)
-	x.TimesErrors = f.has(clusterversion.ErrorTimes)
-	x.RecordsErasures = f.has(clusterversion.Erasures)
-	x.KeepsPasswords = f.has(clusterversion.KeptPasswords)
-	x.RepeatsAtBMC = f.has(clusterversion.MachineCleanUps)
-	x.NotesDemands = f.has(clusterversion.PasswordDemands)
+	x.ClusterVersion = f.clusterVersion()
 	if x.Shared == "" {
 		x.Unsure = f.cfg.Machines.Unsure()
 	}
@@ -126,6 +115,14 @@ func (f viewpoint) facts(n *node.Node, m node.Msg) node.Facts {
 		}
 	}
 	return x
+}
+
+// clusterVersion returns the value of node.Facts.ClusterVersion.
+func (f *Fleet) clusterVersion() int {
+	if f.cfg.ClusterVersion == nil {
+		return 0
+	}
+	return int(f.cfg.ClusterVersion())
 }
 
 // needsInventory reports whether the rules will read the disks of a node that has no record of them.

@@ -105,13 +105,13 @@ func New(cfg Config) *Fleet {
 	f.runner.Holders = cfg.Machines.Holders
 	f.witness = witness.New(witness.Config{
 		Context: f.ctx, Node: cfg.Store.Node, Driver: f.driver, Skills: f.skills, Logger: cfg.Logger, Report: f.reportMachine,
-		NeedsMAC: func(n *node.Node) bool { return f.notesMACs() && f.needsMAC(n) },
+		NeedsMAC: f.needsMAC,
 	})
 	f.sweep = sweep.New(sweep.Config{
 		Reporter: sampleReporter{f}, Store: cfg.Store, Drivers: cfg.Drivers, Skills: f.skills, Latency: &f.times, Logger: cfg.Logger, Clock: cfg.Clock,
 		Self: node.Owner{Name: cfg.Self.Name, Incarnation: cfg.Self.Incarnation}, Members: cfg.Members, Wanted: wanted, Shared: cfg.Machines.Shared,
 		Settle: cfg.SubnetSettle, Hints: cfg.Hints, Identify: f.witness.Ask, Owner: cfg.Owner, Excused: cfg.Excused,
-		NeedsMAC: f.needsMAC, NotesMACs: f.notesMACs,
+		NeedsMAC: f.needsMAC,
 	}, cfg.forSweep())
 	f.runner.Skills, f.runner.Identify = f.skills, f.witness.Identify
 	f.runner.GiveWay = f.giveWay

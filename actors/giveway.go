@@ -11,7 +11,6 @@ import (
 	"ferrite/actors/internal/operation"
 	"ferrite/node"
 	"ferrite/node/rules"
-	"ferrite/persistence/clusterversion"
 )
 
 // giveWay lets the node's actor cancel a wait of the open operation, until stop is called.
@@ -76,7 +75,7 @@ func (a *nodeActor) tendRepair() {
 	if !cleansUp || !slices.ContainsFunc(a.requests.parked, repairs) {
 		return
 	}
-	if i := a.n.Intent; cmp.Or(i.Switches(), i.Target) == node.PowerOff && a.f.has(clusterversion.MachineCleanUps) {
+	if i := a.n.Intent; cmp.Or(i.Switches(), i.Target) == node.PowerOff {
 		a.f.endWait(a.n)
 	}
 }

@@ -13,7 +13,6 @@ import (
 	"ferrite/node"
 	"ferrite/node/inventory"
 	"ferrite/persistence"
-	"ferrite/persistence/clusterversion"
 )
 
 // Witness returns what the drivers ask before they send a request to a machine (I2).
@@ -52,12 +51,6 @@ func (f *Fleet) learnBeforeCommand(n *node.Node, e node.Effect) error {
 }
 
 func (f *Fleet) needsMAC(n *node.Node) bool { return f.skills.NeedsMAC(n, f.cfg.Machines.Holders) }
-
-func (f *Fleet) notesMACs() bool { return f.has(clusterversion.BMCMACs) }
-
-func (f *Fleet) has(feature clusterversion.Feature) bool {
-	return f.cfg.HasFeature == nil || f.cfg.HasFeature(feature)
-}
 
 // onlyJudged reports whether the one visible change of a node is the verdict on its machine, which a reading may cause itself.
 func (f *Fleet) onlyJudged(before, after *node.Node) bool {

@@ -61,6 +61,7 @@ func (a *nodeActor) quarantine(c actor.Context, o *outcome, m panicked) {
 		return
 	}
 	env := node.Env{Now: a.f.cfg.Clock().UTC(), Self: a.f.cfg.Self, ID: uuid.NewString(), Policy: a.f.policy()}
+	env.Facts.ClusterVersion = a.f.clusterVersion()
 	d, err := rules.Quarantine(env, a.n, m.cause)
 	if err != nil {
 		a.f.cfg.Logger.Error("a node could not be quarantined", "node", a.uuid, "error", err)

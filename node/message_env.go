@@ -94,17 +94,7 @@ type Facts struct {
 	CleanSteps        []StepSpec      // automated cleaning
 	Runbook           CleaningRunbook // replaces them; known for SetProvision and during tear down
 	Disks             []any           // of the inventory; known only where the rules need them, and the node has no record of its disks
-	DrawsDeployments  bool            // the cluster's version allows DeploymentIDKey
-	NotesCopies       bool            // the cluster's version allows Node.Copies
-	CountsSelfOffs    bool            // the cluster's version allows SelfOffsKey and Intent.SelfOff
-	KeepsPasswords    bool            // the cluster's version allows KeptPasswordKey
-	NotesDemands      bool            // the cluster's version allows PasswordDemandKey
-	RepeatsAtBMC      bool            // the cluster's version allows LeftCD and LeftOn
-	SparesUpdates     bool            // the cluster's version allows Intent.SparesUpdate
-	SparesRepairs     bool            // the cluster's version allows Intent.LeavesOff
-	TimesRenames      bool            // the cluster's version allows RenamedAt
-	TimesErrors       bool            // the cluster's version allows ErrorSince
-	RecordsErasures   bool            // the cluster's version allows ErasureNotes and the records of erasures
+	ClusterVersion    int             // L1: says which facts may be stored; 0 = the newest
 	ChangesPasswords  bool            // SetBMCPassword: the driver can
 	AtSameHost        *Node           // SetBMCPassword: another node whose BMC is at the same host; nil = there is none
 	VerifySteps       []StepSpec      // run at the end of manage from enroll

@@ -70,10 +70,14 @@ func (c *core) userPeers() (peers []httpapi.UserPeer) {
 // versions implements httpapi.Versions. The API asks only once the log is open.
 type versions struct{ c *core }
 
-func (v versions) Has(f clusterversion.Feature) bool {
-	log := v.c.openLog()
-	return log == nil || log.ClusterVersion().Has(f)
+func (v versions) current() clusterversion.Version {
+	if log := v.c.openLog(); log != nil {
+		return log.ClusterVersion()
+	}
+	return clusterversion.Newest
 }
+
+func (v versions) Has(f clusterversion.Feature) bool { return v.current().Has(f) }
 
 func (v versions) Require(ctx context.Context, f clusterversion.Feature) error {
 	if log := v.c.openLog(); log != nil {

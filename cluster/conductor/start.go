@@ -252,7 +252,7 @@ func (c *Conductor) act(keeper *doubt.Keeper) (err error) {
 		Inspector: c.cfg.Inspect, Webhook: webhook.Call, PartsDiffer: c.placement.PartsDiffer, PolicyFor: c.placement.PolicyFor, Glance: c.cfg.servesGlance(),
 		NoInstallers: c.noInstallers, ProblemsSeen: c.healthChecks.Seen, OnEffect: c.cfg.OnEffect, Owner: c.placement.Owner,
 		Wanted: c.placement.Mine, Groups: c.placement.Groups, Members: c.placement.Members, SubnetSettle: c.cfg.subnetSettle, Hints: c.takesHints(),
-		Excused: c.bmcReach.Excused, HasFeature: versions{&c.core}.Has,
+		Excused: c.bmcReach.Excused, ClusterVersion: versions{&c.core}.current,
 		Do: func(ctx context.Context, uuid string, meta node.Meta, m node.Msg) (any, error) {
 			<-routed
 			return c.hop.Do(ctx, uuid, meta, m)

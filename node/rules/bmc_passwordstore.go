@@ -29,10 +29,8 @@ func (s *step) storedPassword(n *node.Node) string {
 
 // keepPassword precedes the change, so that the password outlasts an operation that fails.
 func (s *step) keepPassword(m node.SetBMCPassword) {
-	if s.env.Facts.KeepsPasswords {
-		s.n.DriverInternalInfo = node.With(s.n.DriverInternalInfo, node.KeptPasswordKey, m.Password)
-		s.n.DriverInternalInfo[node.KeptKeyKey] = m.Key
-	}
+	s.n.DriverInternalInfo = node.With(s.n.DriverInternalInfo, node.KeptPasswordKey, m.Password)
+	s.n.DriverInternalInfo[node.KeptKeyKey] = m.Key
 }
 
 func (s *step) dropKeptPassword() {

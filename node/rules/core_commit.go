@@ -98,7 +98,7 @@ func (s *step) stamp() {
 	case outerChanged(s.old, s.n): // P7
 		s.n.Outer++
 		s.n.UpdatedAt = s.env.Now
-		if s.n.Name != s.old.Name && s.env.Facts.TimesRenames {
+		if s.n.Name != s.old.Name {
 			s.n.RenamedAt = uint32(s.env.Now.Unix() + 1)
 		}
 	}

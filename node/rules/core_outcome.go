@@ -50,7 +50,7 @@ func (s *step) onDone(m node.Done) (node.Decision, error) {
 func (s *step) verifyDone(m node.Done) (node.Decision, error) {
 	n := s.n
 	n.DriverInternalInfo = node.Without(n.DriverInternalInfo, node.PasswordDemandKey)
-	if m.Demanded && s.env.Facts.NotesDemands {
+	if m.Demanded {
 		n.DriverInternalInfo = node.With(n.DriverInternalInfo, node.PasswordDemandKey, any(true))
 	}
 

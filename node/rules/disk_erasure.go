@@ -21,9 +21,6 @@ const mostErasureSteps = 32
 // keepErasure runs in every commit.
 func (s *step) keepErasure() {
 	n, old := s.n, s.old
-	if n.ErasureNotes() == (node.ErasureNotes{}) && !s.env.Facts.RecordsErasures {
-		return
-	}
 	if runningFlow(n) != runningFlow(old) {
 		s.openRefusedErasure()
 		s.closeErasure()

@@ -183,7 +183,6 @@ func TestOnlyARunningWriteRefusesARequest(t *testing.T) { // P12
 				require.NoError(t, err, sign)
 			}
 		}
-		r.env.Facts.SparesUpdates = true
 		r.send(node.SetPower{Target: node.PowerOff, BreaksUpdate: true})
 		require.True(t, r.n.Intent.BreaksUpdate)
 	}

@@ -141,7 +141,7 @@ func (s *step) leaveRamdisk(from node.State, i *node.Intent, cut bool) {
 		s.begin(node.Intent{Verb: node.VerbSteps, Cleanup: true, Steps: steps})
 	case powerOff:
 		s.openPower(node.PowerOff, 0, false)
-		n.Intent.Cleanup = s.env.Facts.RepeatsAtBMC
+		n.Intent.Cleanup = true
 	}
 }
 

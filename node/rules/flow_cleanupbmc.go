@@ -31,7 +31,7 @@ func leftBy(i *node.Intent) string {
 
 // noteLeft records why something is left at the machine; why "" = it is not any more. Kind "" changes nothing.
 func (s *step) noteLeft(kind, why string) {
-	if kind == "" || !s.env.Facts.RepeatsAtBMC {
+	if kind == "" {
 		return
 	}
 	c := s.n.CleanUp()
@@ -47,7 +47,7 @@ func (s *step) putOffEject(m node.Done) {
 	lostTouch := (m.Unknown || m.Taken) && m.State == node.PowerUnknown
 	silent := m.ReadErr != "" || m.Err != "" && lostTouch
 	ejectsNext := len(i.Steps) > 1 && i.Steps[1].Is("boot", node.StepEject)
-	if silent && ejectsNext && s.env.Facts.RepeatsAtBMC {
+	if silent && ejectsNext {
 		s.noteLeft(node.LeftCD, cmp.Or(m.Err, m.ReadErr))
 		i.Steps = slices.Concat(i.Steps[:1], i.Steps[2:])
 	}

@@ -120,7 +120,7 @@ func (s *step) startFlow(m node.SetProvision, f *flowplan.Flow) error {
 func (s *step) drawDeploymentID() {
 	n := s.n
 	n.DriverInternalInfo = node.Without(n.DriverInternalInfo, node.DeploymentIDKey)
-	if n.Netboots() && s.env.Facts.DrawsDeployments {
+	if n.Netboots() {
 		n.DriverInternalInfo = node.With(n.DriverInternalInfo, node.DeploymentIDKey, s.env.ID)
 	}
 }

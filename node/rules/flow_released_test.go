@@ -54,6 +54,15 @@ func withoutPlan(n *node.Node) *node.Node {
 	return n
 }
 
+// withCleanUpMark adds the mark that the power-off after a failed flow has since version 0.10.0.
+func withCleanUpMark(n *node.Node) *node.Node {
+	n = n.Clone()
+	if i := n.Intent; i != nil && i.IsPowerAction() {
+		i.Cleanup = true
+	}
+	return n
+}
+
 func TestFlowsOfBothReleasesResumeAtTheRightAction(t *testing.T) {
 	slow.Costly(t)
 	t.Parallel()
@@ -72,7 +81,7 @@ func TestFlowsOfBothReleasesResumeAtTheRightAction(t *testing.T) {
 	}
 }
 
-// Apart from the plan, 0.4.0 stores these flows as 0.2.0 did. So it can take ours over as long as we do the same.
+// Apart from the plan and the mark of a clean-up, the last release stores these flows as 0.2.0 did. So it can take ours over as long as we do the same.
 func TestFlowsAreStoredAsTheLastReleaseReadsThem(t *testing.T) {
 	t.Parallel()
 	operation := func(n *node.Node) string {
@@ -85,7 +94,7 @@ func TestFlowsAreStoredAsTheLastReleaseReadsThem(t *testing.T) {
 		r.send(f.Request)
 		r.finish(func() {
 			require.Less(t, k, len(f.Records), f.Name)
-			require.Equal(t, operation(f.Records[k].Node), operation(withoutPlan(r.n)), "%s, record %d", f.Name, k)
+			require.Equal(t, operation(withCleanUpMark(f.Records[k].Node)), operation(withoutPlan(r.n)), "%s, record %d", f.Name, k)
 			require.Equal(t, f.Records[k].BootsAgent, r.n.BootsAgent(), "%s, record %d", f.Name, k)
 			if i := r.operation(); len(i.Steps) > 0 {
 				require.True(t, i.HasPlan(), "%s, record %d has no plan", f.Name, k)

@@ -73,9 +73,9 @@ func (s *step) onSetPower(m node.SetPower) (node.Decision, error) {
 	} else {
 		s.openPower(m.Target, m.Timeout, false)
 	}
-	n.Intent.SparesUpdate = s.env.Facts.SparesUpdates && !m.BreaksUpdate && m.For == "" // a parent's request has answered for its children
-	n.Intent.BreaksUpdate = s.env.Facts.SparesUpdates && m.BreaksUpdate
-	n.Intent.LeavesOff = s.env.Facts.SparesRepairs && s.env.Meta.Batch && m.Target.IsReboot()
+	n.Intent.SparesUpdate = !m.BreaksUpdate && m.For == "" // a parent's request has answered for its children
+	n.Intent.BreaksUpdate = m.BreaksUpdate
+	n.Intent.LeavesOff = s.env.Meta.Batch && m.Target.IsReboot()
 	return s.commit()
 }
 

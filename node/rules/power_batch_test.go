@@ -22,7 +22,7 @@ func TestARebootOfSeveralSparesAMachineThatItFindsOffInMaintenance(t *testing.T)
 		s.n = s.fresh("ipmi")
 		s.n.PowerState = node.PowerOn
 		s.step(node.SetMaintenance{On: c.maintenance}, false)
-		s.env.Facts.SparesRepairs, s.env.Meta.Batch = true, c.batch
+		s.env.Meta.Batch = c.batch
 		s.step(node.SetPower{Target: node.Rebooting}, false)
 		s.step(node.Done{Op: s.n.Intent.ID, Count: s.n.Intent.Count, State: node.PowerOff, Already: c.foundOff}, false)
 

@@ -17,7 +17,6 @@ type hot struct{ *replay }
 
 func newHot(t *testing.T) hot {
 	r := installed(t, node.Active)
-	r.env.Facts.CountsSelfOffs = true
 	r.env.Policy.InstallerTimeout = time.Hour
 	r.n.PowerState = node.PowerOn
 	return hot{r}
@@ -115,7 +114,6 @@ func TestAnExplainedPowerOffCountsForNothing(t *testing.T) { // P14
 		"a restarted BMC":      {afterGap: true},
 		"one false reading":    {already: true},
 		"a site that observes": {before: func(h hot) { h.env.Policy.ForcePower = false }},
-		"beside 0.9.0":         {before: func(h hot) { h.env.Facts.CountsSelfOffs = false }},
 		"a late shutdown":      {before: func(h hot) { h.n.MayGoOffTill = h.env.Now.Add(time.Minute) }},
 		"a failed reboot":      {before: func(h hot) { h.n.Overdue = &node.Overdue{State: node.PowerOn, Till: h.env.Now.Add(time.Minute)} }},
 		"a slow installer":     {before: func(h hot) { h.n.Installer = installer; deployed(h, 20*time.Minute) }},

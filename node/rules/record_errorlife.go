@@ -42,7 +42,7 @@ func (s *step) keepErrorTime() {
 	switch {
 	case !sameError || !sameState:
 		n.ErrorSince = 0
-	case s.env.Facts.TimesErrors && !old.UpdatedAt.IsZero():
+	case !old.UpdatedAt.IsZero():
 		n.ErrorSince = uint32(errorTime(old).Add(time.Second - 1).Unix()) // rounded up
 	}
 }

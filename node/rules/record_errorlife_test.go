@@ -13,32 +13,30 @@ import (
 )
 
 func TestOtherChangesDoNotProlongAnError(t *testing.T) { // P13
-	for timesErrors, wantMinutes := range map[bool]int{true: 2, false: 10} {
-		r := installed(t, node.Active)
-		r.env.Policy.History, r.env.Facts.TimesErrors = true, timesErrors
-		r.env.Now = r.env.Now.Truncate(time.Second)
-		r.n.UpdatedAt = r.env.Now
-		r.n.SetError(node.NoNote, "A request has failed.")
+	r := installed(t, node.Active)
+	r.env.Policy.History = true
+	r.env.Now = r.env.Now.Truncate(time.Second)
+	r.n.UpdatedAt = r.env.Now
+	r.n.SetError(node.NoNote, "A request has failed.")
 
-		minutes := 0
-		for ; minutes < 10 && r.n.LastError != ""; minutes++ {
-			r.env.Now = r.env.Now.Add(time.Minute)
-			want := r.n.Clone()
-			want.Description += "x"
-			r.send(node.UpdateNode{Base: r.n.Outer, Want: want, Changed: []string{"description"}})
+	minutes := 0
+	for ; minutes < 10 && r.n.LastError != ""; minutes++ {
+		r.env.Now = r.env.Now.Add(time.Minute)
+		want := r.n.Clone()
+		want.Description += "x"
+		r.send(node.UpdateNode{Base: r.n.Outer, Want: want, Changed: []string{"description"}})
 
-			from, needed := NeedsMatch(&r.env.Policy, r.n, "")
-			require.True(t, needed)
-			r.send(r.foundOn())
-			require.Equal(t, from.After(r.env.Now), r.n.LastError != "")
-		}
-		require.Equal(t, wantMinutes, minutes)
+		from, needed := NeedsMatch(&r.env.Policy, r.n, "")
+		require.True(t, needed)
+		r.send(r.foundOn())
+		require.Equal(t, from.After(r.env.Now), r.n.LastError != "")
 	}
+	require.Equal(t, 2, minutes)
 }
 
 func TestTheSameFailureAgainHasALifeOfItsOwn(t *testing.T) { // P13
 	r := installed(t, node.Active)
-	r.env.Policy.History, r.env.Facts.TimesErrors = true, true
+	r.env.Policy.History = true
 	for range 3 {
 		r.send(node.SetPower{Target: node.PowerOff})
 		failed := r.effects[len(r.effects)-1].Done()

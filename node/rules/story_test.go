@@ -21,7 +21,7 @@ import (
 // read the diff. Commands, with "Field: value" lines below them:
 //
 //	node                the node as it is; fields of Node. States not given: fake-hardware, available, power off
-//	env                 changes Policy, Facts, Meta and Self by their fields
+//	env                 changes Policy, Facts, Meta and Self by their fields; "ClusterVersion: 8" is a cluster during its upgrade
 //	msg NAME [dry]      a message, fields as in message.go; dry: only look
 //	patch [stale] [reset] [dry]   PATCH: "field: value", or "remove: field"
 //	done [op=..] [count=..] [dry] an outcome, of the open phase unless said otherwise

@@ -18,16 +18,17 @@ const (
 	V6 Version = 6 // 0.8.0
 	V7 Version = 7 // 0.9.0
 	V8 Version = 8 // 0.10.0
+	V9 Version = 9 // 0.11.0
 
 	// Newest is the version of a new cluster.
-	Newest = V8
+	Newest = V9
 	// Floor is the newest version that PreviousRelease knows, and the lowest at which this release serves. Rising to it closes no
 	// supported way back, so a conductor does that when it starts.
-	Floor = V7
+	Floor = V8
 )
 
 // PreviousRelease is the only earlier release that may run beside this one, and the one to go back to.
-const PreviousRelease = "0.9.0"
+const PreviousRelease = "0.10.0"
 
 // Grace is how long the way back stays open after every member has been upgraded.
 const Grace = 24 * time.Hour
@@ -37,20 +38,6 @@ type Feature struct {
 	Name  string // it begins a sentence in the singular, in lower case
 	Needs Version
 }
-
-// KeptPasswords stores a BMC's new password beyond a change that has failed. A member of 0.9.0 would leave it there after a later one.
-var KeptPasswords = Feature{Name: "keeping a BMC's unproven password", Needs: V8}
-
-// PasswordDemands stores that a verification has met a demand for a new password. A member of 0.9.0 would leave that there after a later one.
-var PasswordDemands = Feature{Name: "advising a new password after a verification", Needs: V8}
-
-// BMCMACs stores the MAC address of a BMC whose machine has no other identity. A member of 0.9.0 would drop it, and end a stop that
-// rests on it. A restore keeps it, like the machine's other values.
-var BMCMACs = Feature{Name: "telling equal machines apart by their BMCs' MAC addresses", Needs: V8}
-
-// SelfOffs stores when a machine has switched itself off. A member of 0.9.0 would neither count that, nor end its problem. A restore
-// forgets it.
-var SelfOffs = Feature{Name: "noticing a machine that switches itself off", Needs: V8}
 
 // WaveChecks stores that a job's waves wait to be continued. A member of 0.9.0 would start them at once. A restore cancels such a job.
 var WaveChecks = Feature{Name: "a job that waits between its waves", Needs: V8}
@@ -65,45 +52,21 @@ var UnstatedCount = Feature{Name: "counting unconfirmed rebuild jobs against the
 // of such a job. A restore ends both.
 var BrokenUpdates = Feature{Name: "storing whether a power cut may break an update", Needs: V8}
 
-// SparedRepairs stores that a reboot is one of many. A member of 0.9.0 would start a machine under repair after a takeover.
-var SparedRepairs = Feature{Name: "sparing a machine that was switched off by hand in maintenance", Needs: V8}
-
-// ErrorTimes stores since when a node has its last error. A member of 0.9.0 would drop that at its next commit.
-var ErrorTimes = Feature{Name: "clearing the old error of a node that keeps changing", Needs: V8}
-
-// RenameTimes stores when a node has got its name. A member of 0.9.0 would drop that at its next commit. A restore keeps it.
-var RenameTimes = Feature{Name: "refusing a confirmed request to a node that has been renamed since its plan", Needs: V8}
-
 // KeyedRefusals stores a refusal under its idempotency key. A member of 0.9.0 would answer a repeat as if it had succeeded.
 var KeyedRefusals = Feature{Name: "stopping a request whose repeat was refused", Needs: V8}
 
-// DeploymentURLs signs a value of each deployment in the URL of its CD. A member of 0.9.0 would refuse such a URL. A restore keeps the
-// value, so the CD of an instance that was deployed after the backup needs a rebuild.
-var DeploymentURLs = Feature{Name: "ending the URL of a CD with its deployment", Needs: V8}
-
-// LateCopies stores until when a copy of a power command may still land. A member of 0.9.0 would drop that at its next commit. A restore
-// keeps it until that time.
-var LateCopies = Feature{Name: "waiting for a power command that may still land", Needs: V8}
-
-// Erasures stores the records of erasures, and a node's notes for them. A member of 0.9.0 would drop the notes, and keep the records in
-// memory. A restore keeps the records, and forgets when a node was erased.
-var Erasures = Feature{Name: "recording erasures", Needs: V8}
-
 // DeploymentLessees lets a deployment name its lessee. A member of 0.9.0 would deploy without one. A restore keeps the lease.
 var DeploymentLessees = Feature{Name: "naming the lessee of a deployment", Needs: V8}
-
-// MachineCleanUps stores that a failed flow's power-off or eject is still due. A member of 0.9.0 would take that for work in Neutron,
-// and never end it. A restore forgets it.
-var MachineCleanUps = Feature{Name: "repeating the power-off and eject of a failed operation", Needs: V8}
-
-// features are those that need more than the Floor.
-var features = []Feature{BMCMACs, FleetStops, SelfOffs, WaveChecks, SignOuts, UnstatedCount, BrokenUpdates, ErrorTimes, RenameTimes, KeyedRefusals, DeploymentURLs, LateCopies, KeptPasswords, PasswordDemands, SparedRepairs, Erasures, DeploymentLessees, MachineCleanUps}
 
 // FleetStops stores that a machine is kept off, and that a shutdown ends in a power cut. A member of 0.9.0 would drop both, and start the
 // machine. A restore keeps it from being started, but cuts it only once it has been seen off again, or after a new request.
 var FleetStops = Feature{Name: "keeping a machine off, or forcing it off after a time", Needs: V8}
 
+// StopReasons stores the time and the project of each reason that holds a node. A member of 0.10.0 would drop them. A restore keeps them.
+var StopReasons = Feature{Name: "storing the time and the project of each reason for a stop or a maintenance", Needs: V9}
+
 // features are those that need more than the Floor.
+var features = []Feature{StopReasons}
 
 // Has reports whether a cluster of this version may use a feature.
 func (v Version) Has(f Feature) bool { return v >= f.Needs }

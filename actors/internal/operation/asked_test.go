@@ -261,6 +261,7 @@ func (l *life) live(t *testing.T) string {
 		var ctx context.Context
 		ctx, stop = context.WithCancel(t.Context())
 		r = runner(ctx, &bmc.Driver{Power: l, Caps: bmc.Capabilities{Retry: time.Minute}}, nil)
+		r.GiveWay = requestAfter(24 * time.Hour)
 	}
 	begin()
 	defer func() { stop() }()

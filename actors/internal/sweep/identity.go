@@ -8,7 +8,7 @@ import "ferrite/node"
 // IdentityPolled implements bmc.IdentitySink. It costs nothing while the identity is unchanged (P1).
 func (e *entry) IdentityPolled(shown node.Identity) {
 	e.reading.question, e.reading.foreign = node.AfterReading(e.want.machine.Load(), shown)
-	if e.reading.question == 0 && e.want.power.Load()&lacksMACBit != 0 && e.s.cfg.NotesMACs() {
+	if e.reading.question == 0 && e.want.power.Load()&lacksMACBit != 0 {
 		e.reading.question = node.LearnMachine
 	}
 }

@@ -42,9 +42,8 @@ type Config struct {
 	Identify func(string, node.Question) // has the machine of a node identified; it must not block. nil = none is
 	Settle   time.Duration               // how long a subnet must be healthy before other conductors learn of it
 
-	NeedsMAC  func(*node.Node) bool // only the MAC address of its BMC can identify the machine; nil = that is never so
-	NotesMACs func() bool           // the cluster version allows storing it
-	Hints     bool                  // Hint will be called, so addresses are indexed
+	NeedsMAC func(*node.Node) bool // only the MAC address of its BMC can identify the machine; nil = that is never so
+	Hints    bool                  // Hint will be called, so addresses are indexed
 
 	// Excused is called for each reading that may fail only here, and reports whether it must not count (S21).
 	// last says that it would begin a maintenance. It must not block. nil = all count.

@@ -40,7 +40,7 @@ func CopyTill(n *node.Node, state node.PowerState) time.Time {
 
 // CopyRemains notes that a command towards a state may land for some more time.
 func CopyRemains(env *node.Env, n *node.Node, state node.PowerState, left time.Duration) {
-	if !env.Facts.NotesCopies || left <= CopyLeft(env, n, state) {
+	if left <= CopyLeft(env, n, state) {
 		return
 	}
 

@@ -41,7 +41,7 @@ func (r *reading) startAgain() Verdict {
 // cut, a technician's visit, or a restart of its BMC, which does not know the state at first.
 func (r *reading) wentOffByItself() bool {
 	env, n := r.env, r.n
-	if !env.Facts.CountsSelfOffs || !r.Watched {
+	if !r.Watched {
 		return false
 	}
 

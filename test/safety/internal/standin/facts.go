@@ -20,8 +20,7 @@ const unconfirmedFor = time.Hour
 
 func (s *Site) facts(n *Node) node.Facts {
 	f := node.Facts{Drivers: skills, Kin: kin{s}, Trust: s.Trust, PowerTargets: powerTargets, PowerSync: true, BootDevices: bootDevices}
-	f.Now, f.NotesCopies = start.Add(s.world.Now()), true
-	f.CountsSelfOffs, f.RepeatsAtBMC = true, true
+	f.Now = start.Add(s.world.Now())
 	if n.Node == nil {
 		return f
 	}
