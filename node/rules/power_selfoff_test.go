@@ -130,3 +130,32 @@ func TestAnExplainedPowerOffCountsForNothing(t *testing.T) { // P14
 		require.Len(t, h.n.SelfOffs(), c.want, name)
 	}
 }
+
+func TestAnUnusedMachineThatReturnsByItselfKeepsRunning(t *testing.T) { // P14
+	stop := func(h hot) { h.send(node.KeepOff{Reason: "work on the power"}); h.end(true) }
+	for name, c := range map[string]struct {
+		meanwhile func(hot)
+		cut       bool
+	}{
+		"nobody wants it off":   {meanwhile: func(hot) {}},
+		"an emergency stop":     {meanwhile: stop, cut: true},
+		"a requested power-off": {meanwhile: func(h hot) { h.send(node.SetPower{Target: node.PowerOff}); h.end(true) }, cut: true},
+		"a later operation":     {meanwhile: func(h hot) { h.n.ProvisionUpdatedAt = h.env.Now.Add(time.Minute) }, cut: true},
+	} {
+		h := newHot(t)
+		h.n = newStory().fresh("ipmi")
+		h.n.ProvisionState, h.n.PowerState = node.Manageable, node.PowerOn
+		for range node.SelfOffLimit {
+			h.goesOff(time.Minute)
+		}
+		require.Equal(t, node.PowerOff, h.n.PowerState, name)
+
+		c.meanwhile(h)
+		h.send(node.SyncSample{Rev: h.n.Rev, State: node.PowerOn, Watched: true})
+		require.Equal(t, c.cut, h.n.TargetPowerState == node.PowerOff, name)
+		if !c.cut {
+			require.Equal(t, node.PowerOn, h.n.PowerState, name)
+			require.False(t, h.n.SelfOffs().LeftOff(), name)
+		}
+	}
+}

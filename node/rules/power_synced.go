@@ -34,6 +34,7 @@ var exceptionWords = map[belief.Reason]string{
 	belief.HarmsRelative:        "switching it would harm the machine of another node",
 	belief.StartedInMaintenance: "it is in use, and was started during its maintenance",
 	belief.KeepsGoingOff:        "it has switched itself off three times within an hour",
+	belief.ReturnedByItself:     "it had switched itself off, and nobody has asked for that",
 	belief.ParentOff:            "it has its power from a parent that is not known to be on",
 	belief.ParentStarted:        "it has its power from a parent, and has come on with it",
 }

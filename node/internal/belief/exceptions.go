@@ -90,6 +90,8 @@ func (r *reading) explanation() Reason {
 		return NewAddress // the record may describe another machine
 	case runsUnshared && folderMayBeOld:
 		return StartedByOthers // a newer copy of the data folder may have deployed it
+	case r.State == node.PowerOn && mayReturn(n):
+		return ReturnedByItself // it only seemed to stay off, as in an update of its firmware
 	default:
 		return noReason
 	}

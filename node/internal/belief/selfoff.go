@@ -61,6 +61,14 @@ func installerMayEnd(env *node.Env, n *node.Node) bool {
 	return justDeployed && (outlastedWait || bootsAnyImage)
 }
 
+// mayReturn reports whether a machine is recorded as off only because it has switched itself off. A later change of its provision
+// state, such as a teardown, counts on its being off.
+func mayReturn(n *node.Node) bool {
+	times := n.SelfOffs()
+	meantOff := n.KeptOff != nil || n.WantedPower == node.PowerOff || n.ProvisionUpdatedAt.After(times.Last())
+	return times.LeftOff() && !meantOff
+}
+
 // withSelfOff returns the power-offs of the last hour, and one now.
 func withSelfOff(env *node.Env, n *node.Node) node.SelfOffs {
 	recent := slices.DeleteFunc(n.SelfOffs(), func(at time.Time) bool { return env.Since(at) >= selfOffWindow })

@@ -52,6 +52,7 @@ const (
 	ParentStarted
 	WentOffByItself
 	KeepsGoingOff
+	ReturnedByItself
 )
 
 // Suspicion is a sign that a machine is in use, although its record may not say so.
