@@ -32,6 +32,7 @@ func (f viewpoint) facts(n *node.Node, m node.Msg) node.Facts {
 	x.Checks, x.CallsGlance, x.SerialLine = f.checks, f.cfg.Glance, f.serial(n) != nil
 	x.Shared = f.cfg.Machines.Shared(n)
 	x.BootServers = f.bootServers(n)
+	x.Pressed = f.onlyPressed(n)
 	x.Unconfirmed = f.unconfirmed(n, x.Trust)
 	x.ClusterVersion = f.clusterVersion()
 	if x.Shared == "" {

@@ -27,13 +27,29 @@ func (f *Fleet) endWait(n *node.Node) {
 	}
 }
 
+// powerChange is an effect DrivePower that is under way.
+type powerChange struct {
+	op     *operation.Op
+	cancel context.CancelFunc
+}
+
+// onlyPressed returns Facts.Pressed.
+func (f *Fleet) onlyPressed(n *node.Node) bool {
+	if n.Intent == nil {
+		return false
+	}
+	change, ok := f.switching.Load(n.Intent.ID)
+	return ok && change.(powerChange).op.OnlyPressed()
+}
+
 // beginPowerChange returns what performs such an effect, until end is called. It stops reading the machine when another operation has
 // replaced its own.
 func (f *Fleet) beginPowerChange(n *node.Node, e *node.Effect) (_ *operation.Op, end func()) {
 	f.observe(n, e)
 	ctx, cancel := context.WithCancel(f.ctx)
-	f.switching.Store(e.Op, cancel)
-	return f.operate(n, *e).Until(ctx), func() {
+	op := f.operate(n, *e).Until(ctx)
+	f.switching.Store(e.Op, powerChange{op, cancel})
+	return op, func() {
 		f.switching.Delete(e.Op)
 		cancel()
 	}
@@ -45,8 +61,8 @@ func (f *Fleet) endReplaced(old, next *node.Node) {
 		return
 	}
 	goesOn := next.Intent != nil && next.Intent.ID == old.Intent.ID
-	if cancel, ok := f.switching.Load(old.Intent.ID); ok && !goesOn {
-		cancel.(context.CancelFunc)()
+	if change, ok := f.switching.Load(old.Intent.ID); ok && !goesOn {
+		change.(powerChange).cancel()
 	}
 }
 

@@ -21,12 +21,13 @@ type Obstacles struct {
 type Obstacle struct {
 	// Kind is for programs, like "protected", "doubt" or "teardown_limit". "operation" holds the node's lock, and "other_project" stands
 	// for any obstacle of a node that the caller may not see. "clean_up" refuses nothing: a failed operation's power-off or eject is
-	// still to come. Later versions may add kinds.
+	// still to come. "late_power_off" is a start that waits for an earlier power-off. Later versions may add kinds.
 	Kind    string    `json:"kind"`
 	Title   string    `json:"title"`
 	Node    string    `json:"other_node_uuid,omitempty"` // the child, second node or node of the same BMC that has it; "" = none is named
 	Reason  string    `json:"reason"`                    // whole sentences
 	Since   time.Time `json:"since,omitzero"`            // zero = it is not known, or the caller may not know
+	Until   time.Time `json:"until,omitzero"`            // when it ends by itself, at the latest; zero = it is not known
 	Ends    string    `json:"ends"`                      // how it ends, in whole sentences
 	Command string    `json:"command,omitempty"`         // that ends it; "" = none does
 

@@ -66,6 +66,7 @@ type Effect struct {
 	AskFor  time.Duration // DrivePower: the system is first asked to shut down, and gets this long before its power is cut
 	Late    time.Duration // DrivePower: how long a BMC may hold a command before it carries it out
 	Outlast time.Duration // DrivePower: for so long, a copy of the opposite command may still land (S27)
+	Pressed time.Duration // DrivePower: the last part of Outlast, which ends as soon as the machine is seen off
 	Pause   time.Duration // DrivePower: wait this long after the command before the first read
 	Timeout time.Duration // DrivePower: limit of the wait; Light: duration
 	Startup time.Duration // DrivePower: limit of the wait for a machine that shows PoweringOn at Timeout
@@ -127,6 +128,7 @@ type Done struct {
 
 	Unsettled time.Duration // RunStep, with Err: for how long a write to a switch port may still be under way
 	Lingers   time.Duration // DrivePower: for how long a copy of the command may still land (S27)
+	Pressed   bool          // with Lingers: all that may land is a soft power-off that the BMC has acknowledged
 	Postponed bool          // as in the effect
 
 	NotBegun bool   // doubt, or an objection to Sight, has kept the effect from running (L6)

@@ -95,6 +95,7 @@ type Facts struct {
 	Runbook           CleaningRunbook // replaces them; known for SetProvision and during tear down
 	Disks             []any           // of the inventory; known only where the rules need them, and the node has no record of its disks
 	ClusterVersion    int             // L1: says which facts may be stored; 0 = the newest
+	Pressed           bool            // Done.Pressed, for the power effect that is under way here
 	ChangesPasswords  bool            // SetBMCPassword: the driver can
 	AtSameHost        *Node           // SetBMCPassword: another node whose BMC is at the same host; nil = there is none
 	VerifySteps       []StepSpec      // run at the end of manage from enroll

@@ -27,7 +27,16 @@ type Overdue struct {
 type Copies struct {
 	OnTill  time.Time `json:",omitzero"`
 	OffTill time.Time `json:",omitzero"`
+
+	// PressTill is for a soft power-off that the BMC has acknowledged. It ends when the machine is seen off. From cluster version 9 on.
+	PressTill time.Time `json:",omitzero"`
 }
+
+// The phases of a power action that start its machine.
+const (
+	PhaseOn    = "on"
+	PhaseReset = "reset"
+)
 
 // SyncSkipped reports why the power sync skips a node, "" = it does not (spec power.md section 4 row 4).
 func SyncSkipped(n *Node) string {

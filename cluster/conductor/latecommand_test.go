@@ -121,6 +121,7 @@ func TestAPowerOnWaitsForTheCopyOfAPowerOff(t *testing.T) {
 		machine.HoldNext("power off", heldFor)
 		require.Equal(r.t, node.PowerOff, r.askPower(name, node.PowerOff, 45*time.Second).PowerState, "it is repeated")
 		r.askPower(name, node.PowerOn, 5*time.Second)
+		r.want(200, "GET", "x/nodes/"+name+"/obstacles", "", `"late_power_off"`, `"until"`)
 		r.restart()
 		assert.Empty(r.t, r.awaitEnd(name).LastError)
 		staysAs(r.t, machine, true)
@@ -229,6 +230,18 @@ func TestAResentPacketCostsARebootSeconds(t *testing.T) {
 		assert.Empty(r.t, n.LastError)
 		assert.Greater(r.t, time.Since(machine.Condition().Cut), 10*time.Second, "the copy has cut nothing")
 		staysAs(r.t, machine, true)
+	})
+}
+
+func TestAResentPacketKeepsItsOwnEnd(t *testing.T) {
+	onGateRig(t, 1, withForcedPower, func(r *guardRig) {
+		name, machine := r.adopted(0), r.bmcs.BMC(0)
+		r.awaitPower(name, node.PowerOff)
+		machine.SetReactions(sim.LosesAnswer, sim.Obeys, sim.Obeys, sim.Obeys, sim.Obeys)
+		require.NotNil(r.t, r.askPower(name, node.PowerOn, 4*time.Second).Copies)
+		require.Nil(r.t, r.askPower(name, node.Rebooting, 3*time.Second).Intent)
+		assert.Nil(r.t, r.askPower(name, node.PowerOff, 12*time.Second).Intent)
+		staysAs(r.t, machine, false)
 	})
 }
 

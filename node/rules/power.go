@@ -17,10 +17,10 @@ import (
 
 // Phases of a power operation. Records of 0.1.0 contain these strings, and users see them unchanged.
 const (
-	phaseOn        = "on"
+	phaseOn        = node.PhaseOn
 	phaseOff       = "off"
 	phaseSoftOff   = "soft off"
-	phaseReset     = "reset"
+	phaseReset     = node.PhaseReset
 	phaseResetWait = "reset wait"
 )
 

@@ -18,7 +18,7 @@ import (
 func (s *step) keepCopies() {
 	was := s.old.Intent
 	if state := switchesTo(was); state != "" && !samePhase(was, s.n.Intent) {
-		belief.CopyRemains(&s.env, s.n, state, s.lingers(was, state))
+		s.noteCopies(was, state)
 	}
 	belief.ForgetCopies(&s.env, s.n)
 
@@ -26,8 +26,28 @@ func (s *step) keepCopies() {
 		if e := &s.d.Effects[k]; e.Kind == node.DrivePower {
 			e.Late, e.Outlast = belief.HoldTime(&s.env), s.outlast(e.Act.Final())
 			e.EndsEarly = e.EndsEarly && e.Outlast == 0
+			if e.Act.Final() == node.PowerOn {
+				e.Pressed = e.Outlast - s.copyLeft(node.PowerOff)
+			}
 		}
 	}
+}
+
+// noteCopies records what a phase that has switched the machine towards a state leaves behind.
+func (s *step) noteCopies(was *node.Intent, state node.PowerState) {
+	done, answered := s.msg.(node.Done)
+	if done.Pressed || !answered && s.env.Facts.Pressed {
+		belief.PressRemains(&s.env, s.n, s.lingers(was, state))
+	} else {
+		belief.CopyRemains(&s.env, s.n, state, s.lingers(was, state))
+	}
+	if answered && state == node.PowerOn && hasSwitched(done) {
+		belief.PressOver(s.n)
+	}
+}
+
+func hasSwitched(done node.Done) bool {
+	return cmp.Or(done.Err, done.ReadErr) == "" && !done.Already && !done.NotBegun
 }
 
 // switchesTo returns the state to which the current phase of an operation switches its machine; "" = none. The operation may be nil.
@@ -46,6 +66,9 @@ func switchesTo(i *node.Intent) node.PowerState {
 	}
 }
 
+// packetLife is the longest time for which a resent packet is remembered.
+const packetLife = 10 * time.Second
+
 // lingers returns for how long a command of the phase that ends may still land.
 func (s *step) lingers(was *node.Intent, state node.PowerState) time.Duration {
 	whole := belief.HoldTime(&s.env)
@@ -62,8 +85,10 @@ func (s *step) lingers(was *node.Intent, state node.PowerState) time.Duration {
 		return whole
 	}
 
-	switched := cmp.Or(done.Err, done.ReadErr) == "" && !done.Already && !done.NotBegun
-	if switched && belief.CopyTill(s.old, state).After(was.Phased) { // an earlier copy may have done it
+	// An earlier command that the BMC has held may have done it, and this one be held in its place. A resent packet says nothing of
+	// the kind about the BMC, and keeps its own end.
+	earlierWasHeld := belief.CopyTill(s.old, state).Sub(was.Phased) > min(packetLife, whole/4)
+	if hasSwitched(done) && earlierWasHeld {
 		return whole
 	}
 	return done.Lingers
@@ -75,7 +100,7 @@ func (s *step) outlast(state node.PowerState) time.Duration {
 	request, _ := s.msg.(node.SetPower)
 	switch {
 	case state == node.PowerOn:
-		return s.copyLeft(node.PowerOff)
+		return max(s.copyLeft(node.PowerOff), belief.PressLeft(&s.env, s.n))
 	case state != node.PowerOff, i.IsPowerAction() && i.Target.IsReboot(): // a late start only ends the reboot
 		return 0
 	case request.For != "": // its parent is about to take its power away, and must not wait
@@ -91,6 +116,9 @@ func (s *step) copyLeft(state node.PowerState) time.Duration {
 	if kin := s.env.Facts.Kin; kin != nil {
 		for _, other := range protection.Switchers(kin, s.n) {
 			left = max(left, belief.CopyLeft(&s.env, other, state))
+			if state == node.PowerOff {
+				left = max(left, belief.PressLeft(&s.env, other))
+			}
 		}
 	}
 	return left

@@ -158,6 +158,9 @@ func effect(e node.Effect) string {
 		if e.Outlast > 0 {
 			text += fmt.Sprintf(", outlasting its opposite for %s", e.Outlast)
 		}
+		if e.Pressed > 0 {
+			text += fmt.Sprintf(", the last %s only until it is off", e.Pressed)
+		}
 		if e.Grace > 0 {
 			text += fmt.Sprintf(", by itself within %s", e.Grace)
 		}

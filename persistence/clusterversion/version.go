@@ -65,8 +65,12 @@ var FleetStops = Feature{Name: "keeping a machine off, or forcing it off after a
 // StopReasons stores the time and the project of each reason that holds a node. A member of 0.10.0 would drop them. A restore keeps them.
 var StopReasons = Feature{Name: "storing the time and the project of each reason for a stop or a maintenance", Needs: V9}
 
+// ButtonPresses stores an acknowledged soft power-off apart from other late commands. A member of 0.10.0 would drop it, and not wait for
+// it. A restore keeps it until its time.
+var ButtonPresses = Feature{Name: "starting a machine at once that was cut after it had ignored its button", Needs: V9}
+
 // features are those that need more than the Floor.
-var features = []Feature{StopReasons}
+var features = []Feature{StopReasons, ButtonPresses}
 
 // Has reports whether a cluster of this version may use a feature.
 func (v Version) Has(f Feature) bool { return v >= f.Needs }

@@ -5,6 +5,7 @@ package operation
 
 import (
 	"context"
+	"sync/atomic"
 	"time"
 
 	"ferrite/bmc"
@@ -26,14 +27,23 @@ type copies struct {
 	late      time.Duration // see node.Effect
 	lastTill  time.Time     // for the last command, until the machine is seen to obey
 	spareTill time.Time     // for one too many, which no reading accounts for
+
+	// pressed is nil unless the last command is an acknowledged press of the button. It then has spareTill, for OnlyPressed.
+	pressed atomic.Pointer[time.Time]
 }
 
-// sent notes a command that the BMC may have taken. Either of two can be the one that remains.
+// sent notes a command that the BMC may have taken. Either of two can be the one that remains, except an acknowledged press.
 func (c *copies) sent() {
-	if time.Now().Before(c.lastTill) {
+	if followsPress := c.pressed.Swap(nil) != nil; !followsPress && time.Now().Before(c.lastTill) {
 		c.spare(c.late)
 	}
 	c.lastTill = time.Now().Add(c.late)
+}
+
+// OnlyPressed reports whether all that may still land is an acknowledged press of the button. Any goroutine may call it.
+func (o *Op) OnlyPressed() bool {
+	spareTill := o.copies.pressed.Load()
+	return spareTill != nil && !time.Now().Before(*spareTill)
 }
 
 func (c *copies) spare(d time.Duration) {
@@ -55,7 +65,7 @@ func (o *Op) SwitchPower(e *node.Effect) (done node.Done, finished bool) {
 	d := o.r.Driver(o.n, "power")
 	mayComeLate := d != nil && d.Power != nil && d.Caps.Retry != 0
 	end := time.Now().Add(e.Outlast)
-	if mayComeLate && !o.beginAmongCopies(e, end) {
+	if mayComeLate && !o.beginAmongCopies(d, e, end) {
 		done.ReadErr = "the machine was not started: an earlier power-off could still take effect, and another request has ended the wait for it"
 		done.Lingers = o.copies.left()
 		return done, o.r.Waits.Err() == nil
@@ -69,13 +79,13 @@ func (o *Op) SwitchPower(e *node.Effect) (done node.Done, finished bool) {
 }
 
 // beginAmongCopies notes a former owner's command, and reports whether the effect may begin.
-func (o *Op) beginAmongCopies(e *node.Effect, end time.Time) bool {
+func (o *Op) beginAmongCopies(d *bmc.Driver, e *node.Effect, end time.Time) bool {
 	o.copies.late = e.Late
 	if e.Again {
 		o.copies.sent()
 	}
 	awaitsOff := e.Act.Final() == node.PowerOn && e.Outlast > 0
-	return !awaitsOff || o.awaitLateOff(end)
+	return !awaitsOff || o.awaitLateOff(d, end, e.Pressed)
 }
 
 // endAmongCopies switches off again a machine that starts late, and completes the outcome. It returns whether the effect has finished.
@@ -91,18 +101,22 @@ func (o *Op) endAmongCopies(d *bmc.Driver, first *node.Effect, end time.Time, do
 	if done.State == e.Want || done.OtherWay {
 		o.copies.landed()
 	}
-	done.Lingers = o.copies.left()
+	done.Lingers, done.Pressed = o.copies.left(), o.OnlyPressed()
 	watchGoesOn := e.Want == node.PowerOff && time.Now().Before(end) && o.r.Waits.Err() != nil // under the next owner
 	return finished && !watchGoesOn
 }
 
-// awaitLateOff waits, and returns false if a request or a shutdown came first.
-func (o *Op) awaitLateOff(end time.Time) bool {
+// awaitLateOff waits, and returns false if a request or a shutdown came first. For the time that is due to a press of the button, it
+// waits only until the machine is off.
+func (o *Op) awaitLateOff(d *bmc.Driver, end time.Time, pressed time.Duration) bool {
 	o.r.Logger.Info("a start waits for a power-off that may still land", "node", o.n.UUID, "seconds", time.Until(end).Round(time.Second).Seconds())
 	o.turnUsed = true // P10
 	ctx, stop := o.untilOverruled()
 	defer stop()
-	return ctxtime.Sleep(ctx, time.Until(end))
+	if ctxtime.Sleep(ctx, time.Until(end)-pressed) && pressed > 0 {
+		o.reachesBefore(ctx, d, node.PowerOff, end)
+	}
+	return ctx.Err() == nil
 }
 
 // startsBefore watches a machine that is off, and reports whether it has started. Another request ends the watch.
@@ -113,9 +127,14 @@ func (o *Op) startsBefore(d *bmc.Driver, end time.Time) bool {
 
 	ctx, stop := o.untilOverruled()
 	defer stop()
+	return o.reachesBefore(ctx, d, node.PowerOn, end)
+}
+
+// reachesBefore watches a machine, and reports whether it has reached a state.
+func (o *Op) reachesBefore(ctx context.Context, d *bmc.Driver, state node.PowerState, end time.Time) bool {
 	for time.Now().Before(end) && ctxtime.Sleep(ctx, min(lateStartPause*o.r.FirstRead, time.Until(end))) {
 		var s reading
-		if s.readWithin(ctx, o, d, time.Until(end)+leastRead*o.r.FirstRead); s.state.Settled() == node.PowerOn {
+		if s.readWithin(ctx, o, d, time.Until(end)+leastRead*o.r.FirstRead); s.state.Settled() == state {
 			return true
 		}
 	}

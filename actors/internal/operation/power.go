@@ -212,6 +212,9 @@ func (o *Op) setPower(d *bmc.Driver, act bmc.Action) mutation {
 		if failure, ok := errors.AsType[*bmc.Error](err); err == nil || ok && failure.Unknown {
 			o.copies.sent()
 		}
+		if err == nil && act == bmc.SoftOff {
+			o.copies.pressed.Store(new(o.copies.spareTill))
+		}
 		return err
 	}
 }

@@ -7,6 +7,7 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
+	"time"
 
 	"ferrite/node"
 	"ferrite/node/gate"
@@ -42,10 +43,24 @@ func (v *Viewer) List(n *node.Node) List {
 	if n.CleanUp().NeedsBMC() {
 		list.Obstacles = append(list.Obstacles, leftAtBMC(n))
 	}
+	till, waits := protection.StartWaitsTill(&facts, n)
+	if waits {
+		list.Obstacles = append(list.Obstacles, lateOff(n, till))
+	}
 	if n.Intent != nil {
-		list.Obstacles = append(list.Obstacles, v.lock(n))
+		list.Obstacles = append(list.Obstacles, v.lock(n, waits))
 	}
 	return list
+}
+
+// lateOff describes the wait of a start (S27).
+func lateOff(n *node.Node, till time.Time) Obstacle {
+	till = till.UTC().Add(time.Second - 1).Truncate(time.Second)
+	return Obstacle{
+		Kind: LateOff, Title: "start waits for an earlier power-off", Since: n.Intent.Phased, Until: till,
+		Reason: "The start waits, because an earlier power-off may still take effect and would undo it.",
+		Ends:   "The wait ends by itself, by " + till.Format(time.RFC3339) + ".",
+	}
 }
 
 // leftAtBMC describes what a failed flow has left to do at the machine. It refuses no request, but whoever works there must know (S18).
@@ -67,7 +82,7 @@ func leftAtBMC(n *node.Node) Obstacle {
 }
 
 // lock describes the operation that holds a node's lock.
-func (v *Viewer) lock(n *node.Node) Obstacle {
+func (v *Viewer) lock(n *node.Node, startWaits bool) Obstacle {
 	o := Obstacle{
 		Kind: Operation, Title: "operation under way", Since: n.Intent.Since,
 		Reason: "An operation holds the node's lock.",
@@ -76,7 +91,7 @@ func (v *Viewer) lock(n *node.Node) Obstacle {
 	if v.May(getReservation, n) {
 		o.Reason = fmt.Sprintf("The operation %q holds the node's lock on conductor %s.", n.Intent.Verb, n.Reservation())
 	}
-	if n.BMCBusy() == "" { // nobody is advised to break off a flow that writes firmware
+	if n.BMCBusy() == "" && !startWaits { // nobody is advised to break off a flow that writes firmware, or a wait that a release would not end
 		o.Ends += " If it is stuck, release the node: that shows what it would end, and ends it with --allow unknown-state."
 		o.Command = "ferrite node release " + cmp.Or(n.Name, n.UUID)
 	}

@@ -15,9 +15,10 @@ import (
 
 // Kinds of obstacles besides those of package gate.
 const (
-	Hidden    gate.Kind = "other_project" // any protection of a node that the caller may not see
-	Operation gate.Kind = "operation"     // it holds the node's lock
-	CleanUp   gate.Kind = "clean_up"      // a power-off or an eject is still to come
+	Hidden    gate.Kind = "other_project"  // any protection of a node that the caller may not see
+	Operation gate.Kind = "operation"      // it holds the node's lock
+	CleanUp   gate.Kind = "clean_up"       // a power-off or an eject is still to come
+	LateOff   gate.Kind = "late_power_off" // a start waits for a power-off that may still land
 )
 
 // In a text that several nodes share, these stand for each one's name, and for that of the other node.
@@ -33,6 +34,7 @@ type Obstacle struct {
 	Node    string    `json:"other_node_uuid,omitempty"`
 	Reason  string    `json:"reason"`
 	Since   time.Time `json:"since,omitzero"`
+	Until   time.Time `json:"until,omitzero"`
 	Ends    string    `json:"ends"`
 	Command string    `json:"command,omitempty"`
 	Stops   []Request `json:"stops,omitempty"`

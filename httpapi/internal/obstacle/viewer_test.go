@@ -8,6 +8,7 @@ import (
 	"fmt"
 	"slices"
 	"testing"
+	"time"
 
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
@@ -112,4 +113,22 @@ func TestAnOpenCleanUpAtTheBMCIsShown(t *testing.T) { // S18
 	assert.NotRegexp(t, "off|command", shown(t, list(node.LeftCD)))
 	assert.NotContains(t, shown(t, list(node.LeftOn)), "eject")
 	assert.Empty(t, list("storage").Obstacles)
+}
+
+func TestAStartThatWaitsSaysWhyAndUntilWhen(t *testing.T) { // S27
+	till := time.Date(2026, 1, 1, 12, 2, 0, 0, time.UTC)
+	list := func(phase string, own, ofSecondNode *node.Copies) List {
+		n := &node.Node{UUID: "u", ProvisionState: node.Manageable, Copies: own}
+		n.Intent = &node.Intent{Verb: node.VerbPower, Target: node.Rebooting, Phase: phase}
+		second := &node.Node{UUID: "second", ProvisionState: node.Manageable, Copies: ofSecondNode}
+		return viewer(machine{n, second}, "").List(n)
+	}
+	const waits = `late_power_off.*"until":"2026-01-01T12:02:00Z".*by 2026-01-01T12:02:00Z.*"operation"`
+	assert.Regexp(t, waits, shown(t, list(node.PhaseOn, &node.Copies{OffTill: till}, nil)))
+	assert.Regexp(t, waits, shown(t, list(node.PhaseReset, &node.Copies{PressTill: till}, nil)))
+	assert.Regexp(t, waits, shown(t, list(node.PhaseOn, nil, &node.Copies{OffTill: till})))
+	assert.NotContains(t, shown(t, list(node.PhaseOn, &node.Copies{OffTill: till}, nil)), "release")
+
+	assert.NotContains(t, shown(t, list("off", &node.Copies{OffTill: till}, nil)), LateOff)
+	assert.NotContains(t, shown(t, list(node.PhaseOn, &node.Copies{OnTill: till}, nil)), LateOff)
 }

@@ -71,6 +71,7 @@ func (j *job) endPower() {
 	missed := j.done.State != j.Want && (j.done.Taken || j.done.Unknown)
 	if missed || j.Again && !j.done.Already {
 		j.done.Lingers = j.Late
+		j.done.Pressed = j.Act == node.SoftPowerOff && j.done.Taken && !j.Again
 	}
 	if j.Want != node.PowerOff || j.done.State != node.PowerOff || j.site.world.Now() >= j.outlasts {
 		j.report()

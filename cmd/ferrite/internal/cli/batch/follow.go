@@ -25,6 +25,7 @@ const heldUp = "not asked: the nodes before it need a person"
 // and returns those.
 func (m *Runner) waitJob(ctx context.Context, id string, meter *Meter) (job *client.Job, held map[string]error, err error) {
 	api := m.job.api
+	m.followed.Store(&id)
 	defer func() {
 		if err == nil && m.RunsHooks() && job.Counts.Failed+job.Counts.Skipped > 0 {
 			m.job.wayOn = fmt.Sprintf(`run "ferrite job retry %s" with the same --before and --after`, id)

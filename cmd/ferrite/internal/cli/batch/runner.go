@@ -61,6 +61,8 @@ type Runner struct {
 	job     jobFlags
 	leftOut []nodeResult
 	stopped atomic.Pointer[string] // see Stop
+
+	followed atomic.Pointer[string] // the UUID of the job that the command waits for; nil = none
 }
 
 // Observe is the client's callback for each poll of an awaited node.
@@ -139,6 +141,7 @@ func (m *Runner) Run(c *cobra.Command, what string, names []string, do func(ctx 
 		quiet = ui.SayWaiting(above, ui.QuietWait, what+" of "+prose.Count(len(names), "node"))
 	}
 	results := newOutcomes()
+	endLateStarts := m.tellLateStarts(c.Context())
 	ran, err := m.asJob(c, names, results, meter)
 	if !ran && err == nil {
 		stop := func() {}
@@ -153,6 +156,7 @@ func (m *Runner) Run(c *cobra.Command, what string, names []string, do func(ctx 
 	if m.Steps != nil {
 		m.Steps.End() // the last steps come before the results
 	}
+	endLateStarts()
 	quiet()
 	meter.Finish()
 	if err != nil || m.job.detach {
