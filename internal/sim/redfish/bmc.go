@@ -79,7 +79,9 @@ type Stats struct {
 	FullHandshakes int      `json:"full_handshakes"` // without a session ticket
 	Requests       int      `json:"requests"`
 	MostInFlight   int      `json:"most_in_flight"`
-	Logins         int      `json:"logins"` // sessions opened
+	TurnedAway     int      `json:"turned_away"` // requests that came while it worked on another
+	Hung           int      `json:"hung"`        // requests that its fault has left without an answer
+	Logins         int      `json:"logins"`      // sessions opened
 	RefusedLogins  int      `json:"refused_logins"`
 	Sessions       int      `json:"sessions"`
 	Mutations      int      `json:"mutations"` // requests other than GET, sessions aside

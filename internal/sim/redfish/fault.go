@@ -254,6 +254,11 @@ var faults = map[Fault]string{
 	LogUnrated:   "gives its log entries no severity, as a Supermicro X10 does",
 	LogUnlinked:  "does not link its system to its manager",
 
+	SensorsHang:    "never answers for Thermal and Power",
+	ExpandHangs:    "never answers a request with $expand, which it offers (dell, hpe, lenovo)",
+	OneAtATime:     "answers 403 while it works on another request",
+	SaysOneAtATime: "does the same, and has MultipleHTTPRequests false in its service root",
+
 	SledHangs: "with --redfish-systems: its controller answers for it with 502 after 30 s",
 
 	UploadCut:      "closes the connection in the middle of an upload",

@@ -14,7 +14,7 @@ import (
 // Mishap is what happens to one request; "" = nothing.
 type Mishap string
 
-// The mishaps. The BMC acts on the request only in the last four.
+// The mishaps. The BMC acts on the request only in the last five.
 const (
 	Unavailable  Mishap = "503"
 	ServerError  Mishap = "500"
@@ -28,11 +28,12 @@ const (
 	LosesAnswer  Mishap = "lose-answer"
 	NeverAnswers Mishap = "never-answer" // until the client leaves
 	FailsAfter   Mishap = "500-after"
+	Slow         Mishap = "slow"     // the BMC works on it for 25 s, even if the client leaves
 	OddHead      Mishap = "odd-head" // a folded line, spaces before colons, Transfer-Encoding identity
 )
 
 var mishaps = []Mishap{
-	"", Unavailable, ServerError, NotReady, Unauthorized, CutRejection, Forbidden, LoginPage, HangsUp, LosesAnswer, NeverAnswers, FailsAfter, OddHead,
+	"", Unavailable, ServerError, NotReady, Unauthorized, CutRejection, Forbidden, LoginPage, HangsUp, LosesAnswer, NeverAnswers, FailsAfter, Slow, OddHead,
 }
 
 // wireChange is the part of PUT /bmcs/{i}/redfish that sets them; nil = as before.

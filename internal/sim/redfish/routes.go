@@ -103,6 +103,11 @@ func (v *vendor) routes() routes {
 	r.amendIf(root, (*BMC).offersExpand, func(_ *call, o object) {
 		o["ProtocolFeaturesSupported"] = object{"SelectQuery": true, "ExpandQuery": object{"NoLinks": true}}
 	})
+	r.amendIf(root, (*BMC).saysOneAtATime, func(_ *call, o object) {
+		features := maps.Clone(o["ProtocolFeaturesSupported"].(object))
+		features["MultipleHTTPRequests"] = false
+		o["ProtocolFeaturesSupported"] = features
+	})
 	r.amendIf(root, (*BMC).rebranded, func(_ *call, o object) { o["Vendor"] = cmp.Or(v.rootVendor, v.manufacturer) })
 	for _, add := range []func(routes){
 		v.sessionRoutes, v.systemRoutes, v.bootRoutes, v.managerRoutes, v.mediaRoutes, v.hardwareRoutes, v.biosRoutes, v.storageRoutes,

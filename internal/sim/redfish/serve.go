@@ -96,6 +96,16 @@ func (s *Server) serve(w http.ResponseWriter, r *http.Request) {
 		return
 	}
 	flying := b.inFlight.Add(1)
+	overload := b.overload(r, int(flying))
+	if overload == Forbidden {
+		b.inFlight.Add(-1)
+		overload.replaces(w)
+		return
+	}
+	mishap = cmp.Or(mishap, overload)
+	if mishap == Slow {
+		time.Sleep(b.s.hurried(slowTime))
+	}
 	time.Sleep(b.answerTime(condition.Latency))
 	sled := b.forward(r)
 	if sled == nil {
