@@ -65,6 +65,7 @@ type Fleet struct {
 	flows     *flow.Control
 	reads     singleflight.Group // readings of machines, by node, revision and message
 	readSlots chan struct{}      // one token for each of them
+	lookSlots chan struct{}      // the same for looks at tasks, which power commands wait for (S29)
 	restores  chan struct{}      // one token for each restoreTurn that runs
 	waiting   waitingRequests
 	stats     counters
@@ -120,7 +121,7 @@ func New(cfg Config) *Fleet {
 	if cfg.Do == nil {
 		f.cfg.Do = f.Do
 	}
-	f.readSlots = make(chan struct{}, maxSensorReads)
+	f.readSlots, f.lookSlots = make(chan struct{}, maxSensorReads), make(chan struct{}, maxSensorReads)
 	f.restores = make(chan struct{}, restoreTurns)
 	f.earlyQuestions = rate.NewLimiter(earlyQuestionRate, earlyQuestionRate)
 	f.flows = flow.New(cfg.Store, f.skills)

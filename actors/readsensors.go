@@ -88,9 +88,14 @@ func (f *Fleet) readFromBMC(ctx context.Context, n *node.Node, m node.Msg) (any,
 	op := m.MsgName()
 	ctx, cancel := context.WithTimeoutCause(ctx, longestRead, errLongRead)
 	defer cancel()
+	slots := f.readSlots
+	switch m.(type) {
+	case node.GetFirmwareWrite, lookBeforeStart:
+		slots = f.lookSlots
+	}
 	select {
-	case f.readSlots <- struct{}{}:
-		defer func() { <-f.readSlots }()
+	case slots <- struct{}{}:
+		defer func() { <-slots }()
 	case <-ctx.Done():
 		if f.ctx.Err() != nil {
 			return nil, errDraining(m, n.UUID)
@@ -100,8 +105,7 @@ func (f *Fleet) readFromBMC(ctx context.Context, n *node.Node, m node.Msg) (any,
 	if q, ok := m.(node.RefreshHardware); ok {
 		return f.readHardware(ctx, n, q)
 	}
-	switch m.(type) {
-	case node.GetFirmwareWrite, lookBeforeStart:
+	if slots == f.lookSlots {
 		return f.findWrite(ctx, n, m), nil
 	}
 	if err := f.live.Load().Policy.Refuses(op, n, "management"); err != nil {

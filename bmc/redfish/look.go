@@ -5,6 +5,7 @@ package redfish
 
 import (
 	"context"
+	"errors"
 	"net/http"
 	"path"
 	"sync"
@@ -157,7 +158,8 @@ func (m *machine) lookReader() resource.Reader {
 			return client.Get(ctx, by(budget), path)
 		},
 		IsFinal: func(err error) bool {
-			return resource.Status(err) != 0 && triesOf(engine.Request{Method: http.MethodGet}, err) == 1
+			refused := resource.Status(err) != 0 || errors.Is(err, engine.ErrExpandHangs)
+			return refused && triesOf(engine.Request{Method: http.MethodGet}, err) == 1
 		},
 	}
 	if m.by.Request == nil || m.cfg.Intercept != nil { // a check of a BMC sends one request at a time

@@ -111,6 +111,7 @@ func (d driver) callUnread(ctx context.Context, n *node.Node, command string, p 
 	defer m.scouts.End()
 	m.Reader = m.reader()
 	m.by = engine.Caller{Request: bmc.Insists(ctx), Query: p == nil && command != powerStatus, Refused: n.Refused, Budget: new(maxCallBytes)}
+	m.by.Command = isCommand(ctx, n, command, p)
 	m.by.System = t.systemKey()
 	m.by.Recognizes = d.recognizer(n)
 	m.by.Partial = takesPartial(n, command)
@@ -128,6 +129,17 @@ func (d driver) callUnread(ctx context.Context, n *node.Node, command string, p 
 		defer m.client.End(m.by)
 	}
 	return fail(n.UUID, t.Endpoint, command, do(m))
+}
+
+// onlyReads is the key that marks the context of a step which has a permit, and is a reading all the same.
+type onlyReads struct{}
+
+// isCommand reports whether a call changes something, or reads what a command waits for (S29).
+func isCommand(ctx context.Context, n *node.Node, command string, p bmc.Permit) bool {
+	if p != nil {
+		return ctx.Value(onlyReads{}) == nil
+	}
+	return command == powerStatus || command == listTasks || command == identify && n.Intent != nil
 }
 
 // mayRestart reports whether the call waits for work that may restart the BMC: a task, an update or a reset. Only then is it worth the

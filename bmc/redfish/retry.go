@@ -43,6 +43,7 @@ func (m *machine) hasty() *machine {
 func busy(err error) bool {
 	status := resource.Status(err)
 	return status == http.StatusServiceUnavailable || status == http.StatusTooManyRequests || errors.Is(err, errIncomplete) ||
+		errors.Is(err, engine.ErrOccupied) ||
 		resource.Mentions(err, "SYS518", "UnableToModifyDuringSystemPOST", "ServiceTemporarilyUnavailable", "ResourceNotReadyRetry")
 }
 
@@ -110,9 +111,6 @@ func (m *machine) repeat(most func(error) int, try func() error) error {
 	if callerReports && shared.Before(end) {
 		end = shared
 	}
-	if m.hurries && end.Sub(began) > hastyTime {
-		end = began.Add(hastyTime)
-	}
 	var last error
 	for tries := 1; ; tries++ {
 		err := try()
@@ -124,7 +122,11 @@ func (m *machine) repeat(most func(error) int, try func() error) error {
 		}
 		pause := max(bmc.Backoff(m.cfg.Pause/3, 2*m.cfg.Pause, tries), resource.RetryAfter(err))
 		left := end.Sub(clock.Now())
-		again := tries < most(err) && (!m.hurries || tries < hastyTries) && left > 0 && ctxtime.Sleep(m.ctx, min(pause, left))
+		hurries := m.hurries && !errors.Is(err, engine.ErrOccupied) // that is not the resource's fault
+		if hurries {
+			left = min(left, hastyTime-clock.Since(began))
+		}
+		again := tries < most(err) && (!hurries || tries < hastyTries) && left > 0 && ctxtime.Sleep(m.ctx, min(pause, left))
 		m.retried = before + clock.Since(began)
 		if !again {
 			return &exhausted{last, tries, clock.Since(began), callerReports}

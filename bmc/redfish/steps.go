@@ -150,6 +150,9 @@ func (d driver) RunStep(ctx context.Context, c bmc.StepCall) (r bmc.StepResult, 
 		ctx, cancel = graceful(ctx)
 		defer cancel()
 	}
+	if s.acts == gate.Reads {
+		ctx = context.WithValue(ctx, onlyReads{}, true)
+	}
 	err = d.call(ctx, c.Node, s.name, c.Permit, func(m *machine) (err error) { r.Learned, err = s.run(m, c.Step.Args); return err })
 	if s.acts != gate.Flashes {
 		return r, err

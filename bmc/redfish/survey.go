@@ -5,6 +5,7 @@ package redfish
 
 import (
 	"context"
+	"errors"
 	"slices"
 	"strings"
 	"time"
@@ -60,6 +61,9 @@ func (d driver) Nameplate(ctx context.Context, n *node.Node) (*node.Nameplate, e
 // inspect reads the inventory from the BMC. It fails without the properties that scheduling needs.
 func (m *machine) inspect(object) (*node.Learned, error) {
 	x, err := survey.Inspect(m.forSurvey(), m.bootMode)
+	if errors.Is(m.ctx.Err(), context.Canceled) { // the survey takes what was cut off for gaps
+		err = context.Cause(m.ctx)
+	}
 	if err != nil {
 		return nil, err
 	}

@@ -29,6 +29,10 @@ type Request struct {
 	Path     string // may lie in another system, as when a health check looks for baseboards
 	Reading  bool   // of the power sync
 	Password bool   // it carries one, so each request in flight could count towards a lock-out
+
+	Command     bool        // it goes before all others (S29)
+	Errand      bool        // such as a login, which others wait for: it counts as a command while there is one
+	Interrupter Interrupter // nil = no command may take its place
 }
 
 // Outcome is how a request has ended.
@@ -45,30 +49,36 @@ const (
 // Queue belongs to one BMC. The zero value is ready.
 type Queue struct {
 	mu      sync.Mutex // guards below, and the systems
-	busy    [lanes]int // requests in flight
-	overdue int        // see watchReading
-	proven  int        // systems that exist
+	flying  []Place    // the oldest first, with the interrupted ones during holdTime
+	lastID  uint64
+	overdue int // see watchReading
+	proven  int // systems that exist
 	systems map[string]*system
 	waiting []*waiter
 	tidied  time.Time
 	silent  bool      // see SetSilent
 	pauses  list.List // of *pause
+
+	commands  int         // see CountCommands
+	hold      *time.Timer // see holdPlaces
+	single    bool        // see SetSingle
+	narrowed  time.Time   // when a refusal has limited the BMC to one request at a time; zero = never
+	suspect   string      // the path of that refusal, until it has been asked for alone
+	abandoned time.Time   // when a request was last given up; zero = the BMC has answered since
 }
 
 type lane int
 
 const (
-	commands lane = iota
+	calls lane = iota
 	readings
 	hanging
-	lanes
 )
 
 type system struct {
 	exists  bool // the BMC has shown it, or has hung on it; a mistyped path does neither
 	hangs   bool
-	busy    int // requests in flight
-	users   int // those, and the waiting ones
+	users   int // requests that wait or are in flight
 	used    time.Time
 	took    time.Duration // of its last answer
 	reading Request       // its last answered one; zero = the power sync does not read it
@@ -76,12 +86,17 @@ type system struct {
 
 // Place is the right to have one request in flight.
 type Place struct {
+	id      uint64
 	request Request
 	system  *system // nil = the request names none
 	lane    lane
 	began   time.Time   // zero = the BMC is not shared
 	weight  int         // how many of its system's places it takes
 	watch   *time.Timer // see watchReading
+
+	// These are up to date only in Queue.flying.
+	overlaps    bool // a rival has been in flight with it
+	interrupted bool
 }
 
 type waiter struct {
@@ -124,15 +139,9 @@ func (q *Queue) width(r Request) int {
 // admit gives a request its place if there is one.
 func (q *Queue) admit(p *Place) bool {
 	width := q.width(p.request)
-	if q.busy[commands]+q.busy[readings]+q.busy[hanging] >= width {
-		return false
-	}
-
 	room := width
-	p.lane = commands
+	p.lane = calls
 	switch s := p.system; {
-	case s != nil && s.busy+p.weight > PerSystem:
-		return false
 	case s != nil && s.hangs:
 		p.lane, room = hanging, max(width/hangingPart, 1)
 	case p.request.Reading && q.overdue > 0:
@@ -140,19 +149,29 @@ func (q *Queue) admit(p *Place) bool {
 	case p.request.Reading:
 		p.lane, room = readings, width-1
 	}
-	if q.busy[p.lane] >= room {
+
+	switch {
+	case q.oneAtATime() && !q.fits(p, 1, func(f *Place) int { return oneIf(q.areRivals(f, p)) }),
+		p.system != nil && !q.fits(p, PerSystem+1-p.weight, func(f *Place) int { return f.weight * oneIf(f.system == p.system) }),
+		!q.fits(p, room, func(f *Place) int { return oneIf(f.lane == p.lane) }),
+		!q.fits(p, width, func(*Place) int { return 1 }):
 		return false
 	}
 
-	q.busy[p.lane]++
-	if p.system != nil {
-		p.system.busy += p.weight
-	}
 	if q.shared() {
 		p.began = time.Now()
 		q.watchReading(p)
 	}
+	q.noteOverlaps(p)
+	q.lastID++
+	p.id = q.lastID
+	q.flying = append(q.flying, *p)
 	return true
+}
+
+// find returns the position of a place in flying; -1 = it was interrupted long ago.
+func (q *Queue) find(p Place) int {
+	return slices.IndexFunc(q.flying, func(f Place) bool { return f.id == p.id })
 }
 
 // Enter waits for a place, which the caller must Leave.
@@ -222,82 +241,30 @@ func (q *Queue) withdraw(w *waiter) bool {
 func (q *Queue) Leave(p Place, o Outcome) {
 	q.mu.Lock()
 	defer q.mu.Unlock()
-	q.busy[p.lane]--
+	if at := q.find(p); at >= 0 && !q.flying[at].interrupted {
+		q.flying = slices.Delete(q.flying, at, at+1)
+		if o == Answered {
+			q.noteSuccess(p)
+		}
+	}
 	if p.watch != nil && !p.watch.Stop() {
 		q.overdue--
 	}
 	if p.system != nil {
 		q.learn(p, o)
-		p.system.busy -= p.weight
 		p.system.users--
 	}
 	q.admitWaiting()
 }
 
 func (q *Queue) admitWaiting() {
-	q.waiting = slices.DeleteFunc(q.waiting, func(w *waiter) bool {
-		admitted := q.admit(&w.Place)
-		if admitted {
-			close(w.admitted)
-		}
-		return admitted
-	})
-}
-
-// learn notes what an outcome shows of its system.
-func (q *Queue) learn(p Place, o Outcome) {
-	s := p.system
-	if o == Answered || o == Refused {
-		s.hangs = false
+	for _, commands := range [...]bool{true, false} {
+		q.waiting = slices.DeleteFunc(q.waiting, func(w *waiter) bool {
+			admitted := q.isCommand(&w.Place) == commands && q.admit(&w.Place)
+			if admitted {
+				close(w.admitted)
+			}
+			return admitted
+		})
 	}
-	if !p.began.IsZero() {
-		s.used = time.Now()
-		took := s.used.Sub(p.began)
-		s.hangs = s.hangs || o == Failed && took >= hangTime
-		if o == Answered {
-			s.took = took
-		}
-		if o == Answered && p.request.Reading {
-			s.reading = p.request
-		}
-		q.tidy(s.used)
-	}
-
-	if !s.exists && (o == Answered || s.hangs) {
-		s.exists = true
-		q.proven++
-	}
-}
-
-// tidy forgets the systems that are no longer asked for.
-func (q *Queue) tidy(now time.Time) {
-	if now.Sub(q.tidied) < time.Minute {
-		return
-	}
-	q.tidied = now
-	q.proven = 0
-	for name, s := range q.systems {
-		if s.users == 0 && now.Sub(s.used) > forgetTime {
-			delete(q.systems, name)
-		} else if s.exists {
-			q.proven++
-		}
-	}
-}
-
-// Load returns how long a shared controller needs to read each sound system once, and how many systems hang.
-func (q *Queue) Load() (round time.Duration, hung int) {
-	q.mu.Lock()
-	defer q.mu.Unlock()
-	if !q.shared() {
-		return 0, 0
-	}
-	for _, s := range q.systems {
-		if s.hangs {
-			hung++
-		} else if s.reading.Reading {
-			round += s.took / time.Duration(q.width(s.reading)-1)
-		}
-	}
-	return round, hung
 }

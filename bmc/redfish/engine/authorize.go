@@ -44,7 +44,7 @@ func (c *Client) authorized(ctx context.Context, by Caller, x *exchange) (err er
 			}
 		}
 		x.Credential = cred.header
-		x.queued = controller.Request{System: by.System, Path: x.Target, Reading: by.reading, Password: !cred.token && cred.header != ""}
+		x.queued = x.request(by, cred)
 		if err = c.send(ctx, by.priority, x); err == nil {
 			c.accepted(by.priority, cred)
 			return nil
@@ -61,10 +61,23 @@ func (c *Client) authorized(ctx context.Context, by Caller, x *exchange) (err er
 	}
 }
 
+// request describes an exchange to the BMC's queue. A password that has not just worked may be wrong, and a command that interrupted it
+// would send it once more than the BMC's count of refusals allows.
+func (x *exchange) request(by Caller, cred *credential) controller.Request {
+	r := controller.Request{System: by.System, Reading: by.reading, Password: cred.isPassword(), Command: by.Command || x.permit != nil}
+	if !r.Command && (!r.Password || time.Since(time.Unix(0, cred.answered.Load())) < justNow) {
+		r.Interrupter = &x.interrupter
+	}
+	return r
+}
+
 func (c *Client) accepted(prio priority, cred *credential) {
 	if !cred.worked.Load() {
 		cred.worked.Store(true)
 		c.pardons.Store(maxPardon)
+	}
+	if !cred.token {
+		cred.answered.Store(time.Now().UnixNano())
 	}
 	if !cred.token && prio == urgent {
 		cred.called.Store(time.Now().UnixNano())
@@ -181,7 +194,7 @@ func (c *Client) judge(err error) {
 	broken, _ := errors.AsType[*ConnectionError](err)
 	unreachable := broken != nil && !broken.connected && !broken.answered
 	if cred == nil || !cred.token || unreachable || errors.Is(err, errPassing) || errors.Is(err, ErrNoPowerState) || errors.Is(err, ErrSystemCount) ||
-		resource.Status(err) == http.StatusNotFound {
+		errors.Is(err, ErrOccupied) || resource.Status(err) == http.StatusNotFound {
 		return
 	}
 	_, hung := c.host.queue.Load() // their failures say nothing about the session

@@ -184,7 +184,7 @@ func Describe(err error) bmc.Error {
 		b.Auth, b.Unasked, b.Refused, b.Cause = e.refusal != nil, e.unasked, e.refusal, health.RefusesLogin
 	} else if e, ok := errors.AsType[*ConnectionError](err); ok {
 		b.Unknown, b.Later = e.sent, e.sent || e.connected
-	} else if errors.Is(err, errPassing) {
+	} else if errors.Is(err, errPassing) || errors.Is(err, ErrOccupied) {
 		b.Later = true
 	} else if status := resource.Status(err); status >= 500 || status == http.StatusTooManyRequests {
 		b.Unknown, b.Later = errors.Is(err, errUnknown), status != http.StatusNotImplemented

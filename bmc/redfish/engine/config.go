@@ -95,6 +95,7 @@ func (e Endpoint) String() string { return net.JoinHostPort(e.Host, strconv.Itoa
 type Caller struct {
 	Request any           // identifies a user's request, which has one try; nil = the conductor's own work
 	Query   bool          // the request only reads, and a script may repeat it endlessly
+	Command bool          // the request belongs to a command, so it may interrupt readings (S29)
 	System  string        // tells the machine from others behind its BMC; "" = it is the only one
 	Restart bool          // the BMC may be restarting, and refuses good logins meanwhile
 	Refused *node.Refusal // from the node's record

@@ -46,7 +46,8 @@ func (c *Client) discover(ctx context.Context, prio priority) (*service, error) 
 	if s.sessions == "" && root.Has("SessionService") {
 		s.sessions = c.place.Root + "SessionService/Sessions"
 	}
-	if prio == urgent { // the power sync needs no more
+	c.host.queue.SetSingle(root.Object("ProtocolFeaturesSupported")["MultipleHTTPRequests"] == false) // most BMCs do not say
+	if prio == urgent {                                                                               // the power sync needs no more
 		c.rememberRoot(root)
 	}
 	c.service.Store(s)

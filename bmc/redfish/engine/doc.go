@@ -21,7 +21,8 @@
 //
 // A request that changes something needs a permit (S10) and is never repeated once the BMC may have acted on it (S12): the error
 // is then a *bmc.Error with Unknown set. Repeats after "busy" or a server error are left to the caller. A session that
-// the BMC has forgotten is replaced. A refused login stops the traffic to its BMC before the account locks.
+// the BMC has forgotten is replaced. A request that it has refused beside another is repeated alone, and one that a command has interrupted
+// is repeated later (S29). A refused login stops the traffic to its BMC before the account locks.
 //
 // # Design
 //

@@ -65,6 +65,8 @@ type host struct {
 	basic   bool        // the last accepted login was Basic; guarded by login
 	haste   haste
 	clients []*Client
+
+	expandHung atomic.Pointer[time.Time] // when $expand last got no answer; nil = never
 }
 
 type semaphore chan struct{}

@@ -28,7 +28,10 @@ const (
 	maxRedirects = 3
 )
 
-var errUnknown = errors.New("the BMC may have carried the request out")
+var (
+	errUnknown = errors.New("the BMC may have carried the request out")
+	errTimeout = errors.New("no complete answer")
+)
 
 // ConnectionError is a request that got no usable answer.
 type ConnectionError struct {
@@ -61,8 +64,10 @@ type exchange struct {
 	in     http1.Reader
 	scan   resource.Scanner
 
-	partial partialUse
-	queued  controller.Request
+	partial     partialUse
+	queued      controller.Request
+	logsIn      bool // a refusal counts towards a lock-out
+	interrupter interrupter
 }
 
 var exchanges = sync.Pool{New: func() any { return new(exchange) }}
@@ -70,6 +75,8 @@ var exchanges = sync.Pool{New: func() any { return new(exchange) }}
 func newExchange(method, path string) *exchange {
 	x := exchanges.Get().(*exchange)
 	x.Method, x.Target, x.limit = method, path, maxAnswer
+	x.queued, x.logsIn = controller.Request{Errand: true}, false // unless it is a caller's own
+	x.interrupter.reset()
 	return x
 }
 
@@ -78,7 +85,6 @@ func (x *exchange) free() {
 		x.Request, x.permit, x.upload = http1.Request{}, nil, nil
 		x.pin, x.conn, x.in.Fits, x.secret = nil, nil, nil, ""
 		x.partial = partialUse{}
-		x.queued = controller.Request{}
 		exchanges.Put(x)
 	}
 }
@@ -194,8 +200,10 @@ func (c *Client) converse(ctx context.Context, prio priority, x *exchange) error
 			return nil
 		case ctx.Err() != nil:
 			err = context.Cause(ctx)
+		case x.interrupter.use(nil):
+			return errInterrupted
 		case errors.Is(err, os.ErrDeadlineExceeded):
-			err = fmt.Errorf("no complete answer within %s", c.e.cfg.ReadTimeout)
+			err = fmt.Errorf("%w within %s", errTimeout, c.e.cfg.ReadTimeout)
 		case x.permit == nil && !k.used.IsZero() && !x.in.Began:
 			c.lost(k)
 			continue
@@ -224,6 +232,10 @@ func (c *Client) transfer(ctx context.Context, k *conn, x *exchange) error {
 		defer func() { x.in.Close = !stop() || x.in.Close }()
 	}
 	x.in.Began, x.in.Headed = false, false
+	defer func() { x.in.Close = x.interrupter.use(nil) || x.in.Close }()
+	if x.interrupter.use(k.tcp) {
+		return errInterrupted
+	}
 	c.e.requests.Add(1)
 	_ = k.tcp.SetDeadline(time.Now().Add(c.e.cfg.ReadTimeout)) // a closed connection fails below
 	if _, err := k.Write(x.out); err != nil {

@@ -108,6 +108,9 @@ func (c *Client) Begin(by Caller) {
 	if by.priority == urgent {
 		c.host.haste.add(1)
 	}
+	if by.Command {
+		c.host.queue.CountCommands(1)
+	}
 
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -118,6 +121,9 @@ func (c *Client) Begin(by Caller) {
 func (c *Client) End(by Caller) {
 	if by.priority == urgent {
 		c.host.haste.add(-1)
+	}
+	if by.Command {
+		c.host.queue.CountCommands(-1)
 	}
 
 	c.mu.Lock()

@@ -37,9 +37,12 @@ type credential struct {
 	expires time.Time // zero = never
 	demand  error     // for a new password, from the answer to the login; nil = none
 
-	worked atomic.Bool  // a request has succeeded with it
-	called atomic.Int64 // Basic only: Unix nanoseconds of the last success of a request other than a reading
+	worked   atomic.Bool  // a request has succeeded with it
+	called   atomic.Int64 // Basic only: Unix nanoseconds of the last success of a request other than a reading
+	answered atomic.Int64 // likewise, of any request
 }
+
+func (c *credential) isPassword() bool { return !c.token && c.header != "" }
 
 // authState is what earlier logins have shown.
 type authState struct {
@@ -95,6 +98,9 @@ func (c *Client) login(ctx context.Context, by Caller, stale *credential) (*cred
 	if err := c.mayLogin(by); err != nil {
 		return nil, err
 	}
+	if err := c.ensureFree(ctx, by.priority); err != nil {
+		return nil, err
+	}
 	if c.loggedIn.Store(true); c.e.closing.Load() {
 		return nil, errClosed
 	}
@@ -114,6 +120,18 @@ func (c *Client) login(ctx context.Context, by Caller, stale *credential) (*cred
 	c.deleteLeftovers(ctx, by.priority, cred)
 	c.credential.Store(cred)
 	return cred, nil
+}
+
+// ensureFree reads the root of a BMC that may be working on another request. Its 403 for a login would pass for a wrong password.
+func (c *Client) ensureFree(ctx context.Context, prio priority) error {
+	if !c.host.queue.MayBeOccupied() {
+		return nil
+	}
+	_, err := c.direct(ctx, prio, &credential{}, http.MethodGet, c.place.Root)
+	if resource.Status(err) != 0 { // a proxy may guard even the root
+		return nil
+	}
+	return err
 }
 
 // failedLogin is a login that has failed without being refused.
@@ -184,6 +202,7 @@ func (c *Client) openSession(ctx context.Context, prio priority, svc *service) (
 	x := newExchange(http.MethodPost, cmp.Or(svc.sessions, c.place.Root+"SessionService/Sessions"))
 	defer x.free()
 	x.Body, _ = json.Marshal(map[string]string{"UserName": c.place.User, "Password": c.place.Password}) // strings cannot fail
+	x.logsIn = true
 	c.e.logins.Add(1)
 	if err := c.send(ctx, prio, x); resource.Mentions(err, "RAC0218", "SessionLimitExceeded", "CreateLimitReached", "maximum number of") {
 		return nil, fmt.Errorf("%w: %w", bmc.ErrNoSlot, err)
@@ -216,7 +235,7 @@ func sessionMark(o resource.Object) string {
 func (c *Client) direct(ctx context.Context, prio priority, cred *credential, method, path string) (resource.Object, error) {
 	x := newExchange(method, path)
 	defer x.free()
-	x.Credential = cred.header
+	x.Credential, x.logsIn = cred.header, cred.isPassword()
 	if err := c.send(ctx, prio, x); err != nil || method != http.MethodGet {
 		return nil, err
 	}

@@ -17,5 +17,6 @@
 //
 // # Failure
 //
-// A refusal is an answer like any other. After a failure that may pass, the scouts stop, so a BMC in trouble gets no extra requests.
+// A refusal is an answer like any other, because the engine has repeated one that a second request may have caused.
+// After a failure that may pass, the scouts stop, so a BMC in trouble gets no extra requests.
 package look
