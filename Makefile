@@ -146,7 +146,7 @@ chaos-short: build ## each fault of the long chaos runs once, a minute and a hal
 
 # The binary under test, and the release that is upgraded to it; LATEST_BIN= leaves the upgrade out, and so does a FERRITE_BIN of your own.
 safety: SUBJECT = $(abspath $(or $(FERRITE_BIN),$(BIN)))
-safety: LATEST_BIN ?= $(if $(FERRITE_BIN),,$(shell scripts/released-bin 0.9.0))
+safety: LATEST_BIN ?= $(if $(FERRITE_BIN),,$(shell scripts/released-bin 0.10.0))
 .PHONY: safety
 safety: $(if $(FERRITE_BIN),,build) ## random users and faults, judged by the machines (docs/development/SEARCHES.md): SEED=n FOR=10m MACHINES=200
 	SAFETY=1 FERRITE_BIN="$(SUBJECT)" LATEST_BIN="$(abspath $(LATEST_BIN))" $(GO) test -timeout 0 -count 1 -v -run '^TestSearch$$' ./test/safety
@@ -195,7 +195,7 @@ upgrade: deb ## upgrades of three conductors under load from the package of each
 
 .PHONY: apidiff
 apidiff: ## package client is compatible with that of the latest release
-	@scripts/test-apidiff 0.9.0
+	@scripts/test-apidiff 0.10.0
 
 tempest: build ## Ironic's own API tests against a conductor with Keystone tokens; installs Debian's tempest and ironic-tempest-plugin
 	@scripts/test-deps tempest

@@ -143,9 +143,6 @@ func (c *Client) AllFleetFirmware(ctx context.Context, selector string) (r Firmw
 // may lack the later nodes, and the fields about updates may be zero.
 func (c *Client) BriefFleetFirmware(ctx context.Context, selector string) (r FirmwareReport, err error) {
 	err = c.call(ctx, http.MethodGet, "/v1/x/firmware?all=true&brief=true&selector="+url.QueryEscape(selector), nil, &r)
-	if Status(err) == http.StatusBadRequest { // release 0.9.0 does not know the parameter
-		return c.AllFleetFirmware(ctx, selector)
-	}
 	return r, err
 }
 

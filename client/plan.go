@@ -17,7 +17,7 @@ type Plan struct {
 	Lost    int `json:"lost"`    // machines in use whose instance ends, whose node is deleted, or whose disks change
 	Running int `json:"running"` // running systems that lose power or are rebooted
 
-	// AsOf stands for the nodes' present names and instances, for the function AsOf. A conductor of 0.9.0 leaves it empty.
+	// AsOf stands for the nodes' present names and instances, for the function AsOf.
 	AsOf string `json:"as_of"`
 
 	// DestroysData says that an instance ends, or that a disk of any machine is or may be erased or written.

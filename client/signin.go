@@ -50,7 +50,7 @@ func (c *Client) StartSignIn(ctx context.Context, project string) (DevicePrompt,
 }
 
 // SignOut ends the session that the client sends as its token, and all copies of it. It reports whether the session is now refused,
-// which is not so until the cluster's upgrade from 0.9.0 is finished.
+// which is not so below cluster version 8.
 func (c *Client) SignOut(ctx context.Context) (ended bool, err error) {
 	if err := c.call(ctx, http.MethodPost, "/v1/x/logout", nil, nil); err != nil {
 		return false, err

@@ -253,7 +253,7 @@ func (m *Membership) saw(n *memberlist.Node, there bool) {
 	defer m.mu.Unlock()
 	if there {
 		if _, known := m.seen[n.Name]; !known && x.with(nil).Outdated {
-			m.cfg.Logger.Warn("a conductor runs a release before 0.9.0, which cannot work beside this one", "name", n.Name, "address", x.Gossip)
+			m.cfg.Logger.Warn("a conductor runs a release before 0.10.0, which cannot work beside this one", "name", n.Name, "address", x.Gossip)
 		}
 		m.seen[n.Name] = x
 		delete(m.missed, n.Name)

@@ -131,7 +131,7 @@ func FuzzMetadata(f *testing.F) {
 	})
 }
 
-func TestOnlyReleasesBefore090AreOutdated(t *testing.T) { // L1
+func TestOnlyReleasesBeforeThePreviousOneAreOutdated(t *testing.T) { // L1
 	own, _, err := encode(Member{Name: "c1", Incarnation: 1})
 	if err != nil || !strings.Contains(string(own), `"h":true`) {
 		t.Errorf("release 0.6.0 would call %s outdated: %v", own, err)
@@ -143,7 +143,8 @@ func TestOnlyReleasesBefore090AreOutdated(t *testing.T) { // L1
 		`{"n":"c1","i":1,"h":true,"v":"0.6.0~dev","cv":4}`:    true,
 		`{"n":"c1","i":1,"h":true,"v":"0.7.0~dev","cv":5}`:    true,
 		`{"n":"c1","i":1,"h":true,"v":"0.8.0~dev","cv":6}`:    true,
-		`{"n":"c1","i":1,"h":true,"v":"0.9.0~dev","cv":7}`:    false,
+		`{"n":"c1","i":1,"h":true,"v":"0.9.0~dev","cv":7}`:    true,
+		`{"n":"c1","i":1,"h":true,"v":"0.10.0~dev","cv":8}`:   false,
 		string(own): false,
 	} {
 		w, err := decode([]byte(meta), "c1")

@@ -41,7 +41,7 @@ type Member struct {
 	Drivers    string `json:"dr,omitempty"` // the enabled ones, as encoded by Drivers.Encode
 	FlowParts  string `json:"p,omitempty"`  // digest of the parts that its drivers add to flows; "" = none
 	Marks      uint8  `json:"mk,omitempty"` // which kinds of settings it applies
-	NoRamdisk  bool   `json:"nr,omitempty"` // its settings name no ramdisk, so it refuses work that needs the agent (F5); 0.9.0 never says so
+	NoRamdisk  bool   `json:"nr,omitempty"` // its settings name no ramdisk, so it refuses work that needs the agent (F5)
 	Outdated   bool   `json:"-"`            // it runs a release before the previous one; observed, not self-reported
 	Incomplete bool   `json:"-"`            // its overflow has not arrived, so the fields that may wait there are unknown
 }

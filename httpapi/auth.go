@@ -21,7 +21,6 @@ import (
 	"ferrite/httpapi/sso"
 	"ferrite/internal/openstack/keystone"
 	"ferrite/node"
-	"ferrite/persistence/clusterversion"
 )
 
 // ReadRoles reads a file of user:role lines.
@@ -47,7 +46,7 @@ func (s *Server) strategy() (*auth.Strategy, error) {
 }
 
 func (s *Server) signOuts() *signouts.Registry {
-	return signouts.New(s.cfg.Store, s.cfg.Lineage, func() bool { return s.has(clusterversion.SignOuts) })
+	return signouts.New(s.cfg.Store, s.cfg.Lineage)
 }
 
 // admitSession refuses a session that has ended. It asks for the present, so that a sign-out holds from the next request on (A12).

@@ -108,18 +108,16 @@ func TestASessionKeepsTheScopeOfItsSignIn(t *testing.T) { // A9
 	assert.Contains(t, w.refusalOf(403, red), "sign in again")
 }
 
-func TestASessionThatNamesNoScopeStillWorks(t *testing.T) { // as release 0.5.0 issues it
+func TestASessionWithoutAStampHasEnded(t *testing.T) { // A12
 	c := newCompany(t)
-	w := c.conductor(func(cfg *httpapi.Config) { cfg.Versions = unfinishedUpgrade{} })
+	w := c.conductor()
 	signer := auth.Signer(func() [][]byte { return [][]byte{[]byte("key")} })
 	signedIn := time.Now().Add(-time.Minute).Format(time.RFC3339)
 	content := `{"Person":{"Issuer":"` + c.URL + `","Subject":"u-1","Name":"ann","SignedIn":"` + signedIn + `"}}`
 	session := bearer("ferrite-session_" + signer.Seal(time.Now().Add(time.Hour), content))
 
-	for group, role := range map[string]string{"red": "manager", "admins": "admin"} {
-		c.session(w, group)
-		assert.Equal(t, role, w.roleOf(session))
-	}
+	c.session(w, "admins")
+	assert.Contains(t, w.refusalOf(401, session), "upgrade")
 }
 
 func TestTheNewestSignInLimitsAllCredentials(t *testing.T) { // A9

@@ -14,7 +14,6 @@ import (
 	"ferrite/httpapi"
 	"ferrite/node"
 	"ferrite/persistence"
-	"ferrite/persistence/clusterversion"
 )
 
 // failingLog takes no writes while it fails.
@@ -32,19 +31,16 @@ func (l *failingLog) Commit(ctx context.Context, tx persistence.Tx) (node.Rev, e
 
 // signInCluster is what the conductors of one test share.
 type signInCluster struct {
-	log               failingLog
-	restored, upgrade atomic.Bool
-	unfinishedUpgrade
+	log      failingLog
+	restored atomic.Bool
 }
-
-func (c *signInCluster) Has(clusterversion.Feature) bool { return !c.upgrade.Load() }
 
 // join gives a conductor the records of the first one.
 func (c *signInCluster) join(cfg *httpapi.Config) {
 	if c.log.Store == nil {
 		c.log.Store = cfg.Store
 	}
-	cfg.Store, cfg.Versions = &c.log, c
+	cfg.Store = &c.log
 	cfg.Lineage = func() httpapi.Lineage {
 		return httpapi.Lineage{Cluster: map[bool]string{false: "a", true: "b"}[c.restored.Load()]}
 	}
@@ -105,20 +101,6 @@ func TestASignOutThatIsNotStoredFailsAndCanBeRepeated(t *testing.T) {
 		c.log.fails.Store(false)
 		w.want(204, "POST", "/v1/x/logout", "", session)
 		peer.want(401, "GET", "/v1/nodes", "", session)
-	})
-}
-
-func TestSessionsOfAnUnfinishedUpgradeEndWithIt(t *testing.T) { // L1
-	eachSignIn(t, func(t *testing.T, c *signInCluster, w, peer *world, signIn func() string) {
-		c.upgrade.Store(true)
-		left, other := signIn(), signIn()
-		peer.want(200, "GET", "/v1/nodes", "", other)
-		c.log.fails.Store(true)
-		assert.Negative(t, w.want(204, "POST", "/v1/x/logout", "", left).Cookies()[0].MaxAge, "nothing is stored")
-
-		c.upgrade.Store(false)
-		peer.want(401, "GET", "/v1/nodes", "", left)
-		assert.Contains(t, peer.want(401, "GET", "/v1/nodes", "", other).text, "upgrade")
 	})
 }
 

@@ -77,11 +77,6 @@ type Versions interface {
 	Require(context.Context, clusterversion.Feature) error
 }
 
-// has reports whether the cluster may use a feature.
-func (s *Server) has(f clusterversion.Feature) bool {
-	return s.cfg.Versions == nil || s.cfg.Versions.Has(f)
-}
-
 // FormatStatus says how far the cluster has come with the formats that have large values (L1).
 type FormatStatus struct {
 	New           bool `json:"new"`             // they are in use, so older versions cannot read the data

@@ -63,7 +63,7 @@ func jobRoutes() []route {
 func (s *Server) newJobs() *jobs.Service {
 	c := &s.cfg
 	service := &jobs.Service{
-		Site: s.site, Auth: s.auth, Policy: s.policy.Load, Logger: c.Logger, Baselines: c.Baselines, Versions: c.Versions, Problems: c.Problems,
+		Site: s.site, Auth: s.auth, Policy: s.policy.Load, Logger: c.Logger, Baselines: c.Baselines, Problems: c.Problems,
 		Children: c.Children, Holders: c.Holders, DiskUsers: c.DiskUsers, LacksRamdisk: c.LacksRamdisk, TeardownWarnings: c.teardownWarnings,
 	}
 	if c.Jobs != nil { // plans work without them

@@ -18,7 +18,6 @@ import (
 	"ferrite/node"
 	"ferrite/node/inventory/wire"
 	"ferrite/persistence"
-	"ferrite/persistence/clusterversion"
 )
 
 // The handler of a keyed route puts its answer into a receipt before it hands its change over. The writer stores both
@@ -126,7 +125,7 @@ func (r *request) handleOnce() error {
 func (r *request) storeRefusal(refusal error) error {
 	e := r.refusalOf(refusal)
 	isVerdict := e.Status < http.StatusInternalServerError && e.Status != http.StatusTooManyRequests
-	if !isVerdict || !r.s.has(clusterversion.KeyedRefusals) {
+	if !isVerdict {
 		return nil
 	}
 	return r.storeAlone(r.key.Refusal(e.Status, ops.CodeOf(refusal), shortened(e.Text)))

@@ -45,7 +45,7 @@ const (
 	PasswordChangeKey = "bmc_login_change" // one of the values below; none = the last change has succeeded
 	PasswordDemandKey = "bmc_login_demand" // true = the last verification has failed because the BMC demands a new password
 
-	// A password that was sent, and is neither proven nor refuted, with its SetBMCPassword.Key. From cluster version 8 on.
+	// A password that was sent, and is neither proven nor refuted, with its SetBMCPassword.Key.
 	KeptPasswordKey = "bmc_unproven_password"
 	KeptKeyKey      = "bmc_unproven_key"
 )

@@ -29,7 +29,7 @@ type CleanUp struct {
 	Wait  time.Duration
 }
 
-// What a failed flow has left at its machine, as keys of CleanUp.Failed; from cluster version 8 on.
+// What a failed flow has left at its machine, as keys of CleanUp.Failed.
 const (
 	LeftCD = "eject"     // its CD may still be in the drive
 	LeftOn = "power_off" // it was to be switched off, and may still run

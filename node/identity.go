@@ -90,7 +90,7 @@ type KnownMachine struct {
 
 	HadTenant bool `json:",omitzero"` // an instance has left, and no agent has listed the disks yet (D3)
 
-	Erasure *ErasureNotes `json:",omitzero"` // D6: nil = there is nothing to note; from cluster version 8 on
+	Erasure *ErasureNotes `json:",omitzero"` // D6: nil = there is nothing to note
 }
 
 // Standing says how a node has come by a board on which no agent has run since; "" = it has no such board.

@@ -51,7 +51,7 @@ type Node struct {
 	DisablePowerOff   bool   `patch:"disable_power_off"`
 
 	// Set by the conductor.
-	RenamedAt            uint32 `json:",omitzero"` // J7: Unix time, rounded up; 0 = never; from cluster version 8 on
+	RenamedAt            uint32 `json:",omitzero"` // J7: Unix time, rounded up; 0 = never
 	PowerState           PowerState
 	TargetPowerState     PowerState // on, off or ""
 	ProvisionState       State
@@ -61,7 +61,7 @@ type Node struct {
 	BootMode             string
 	SecureBoot           *bool
 	Health               string
-	ErrorSince           uint32 `json:",omitzero"` // P13: Unix time of LastError; 0 = UpdatedAt counts; from cluster version 8 on
+	ErrorSince           uint32 `json:",omitzero"` // P13: Unix time of LastError; 0 = UpdatedAt counts
 	Unproven             bool   `json:",omitzero"` // S15: no login has succeeded since the node got its BMC's address; see LoggedIn
 
 	OffWithParent bool `json:",omitzero"` // P8: the machine went off with a parent, and has not run since
@@ -94,7 +94,7 @@ type Node struct {
 	Overdue   *Overdue // target that the last power command had not reached when its operation ended; nil = none
 
 	MayGoOffTill time.Time `json:",omitzero"` // until then a power-off that was not seen to end may still take effect; zero = there is none
-	Copies       *Copies   `json:",omitzero"` // S27: nil = no power command may still land; from cluster version 8 on
+	Copies       *Copies   `json:",omitzero"` // S27: nil = no power command may still land
 
 	TimelineSeq  uint64 // counts the records written to its timeline
 	Outer        uint64 // P7: counts changes that a client can see: the ETag
@@ -119,7 +119,7 @@ type Node struct {
 	// sync gave up on it. Off: a power-off has ended without success. "" = neither.
 	WantedPower PowerState `json:",omitzero"`
 
-	KeptOff *KeptOff `json:",omitzero"` // P15: nil = it may be started; from cluster version 8 on
+	KeptOff *KeptOff `json:",omitzero"` // P15: nil = it may be started
 
 	Machine *KnownMachine `json:",omitzero"` // I1: nil = neither its BMC nor an agent has been asked
 
@@ -230,12 +230,12 @@ type Intent struct {
 
 	Requester Requester `json:",omitzero"` // of Request
 
-	SparesUpdate bool `json:",omitzero"` // a requested power action: it cuts no machine that shows an update (P12); from cluster version 8 on
-	LeavesOff    bool `json:",omitzero"` // a reboot that is one of many: it starts no machine that it finds off in maintenance; from cluster version 8 on
+	SparesUpdate bool `json:",omitzero"` // a requested power action: it cuts no machine that shows an update (P12)
+	LeavesOff    bool `json:",omitzero"` // a reboot that is one of many: it starts no machine that it finds off in maintenance
 	BreaksUpdate bool `json:",omitzero"` // its request has accepted a broken update; likewise
 
-	SelfOff  bool `json:",omitzero"` // P14: the power sync starts a machine that has switched itself off; from cluster version 8 on
-	Forces   bool `json:",omitzero"` // a soft power-off: a power-off follows if it fails; from cluster version 8 on
+	SelfOff  bool `json:",omitzero"` // P14: the power sync starts a machine that has switched itself off
+	Forces   bool `json:",omitzero"` // a soft power-off: a power-off follows if it fails
 	Restores bool `json:",omitzero"` // the power-on of RestorePower; likewise
 
 	CleaningFailure string `json:",omitzero"` // tear down: why the cleaning that follows must fail; see SetProvision

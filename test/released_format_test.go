@@ -45,7 +45,7 @@ func TestEveryCommandLeavesANewerFolderAlone(t *testing.T) { // L1
 	peer, err := net.ListenTCP("tcp", &net.TCPAddr{IP: net.IPv4(127, 0, 0, 1)})
 	require.NoError(t, err)
 	defer peer.Close()
-	const reason = "has format 8, wanted at most 7: it was written by a newer ferrite"
+	const reason = "has format 9, wanted at most 8: it was written by a newer ferrite"
 
 	for _, dir := range []string{filepath.Join(data, "folder"), t.TempDir()} { // the second has nothing that this version knows
 		markAsNewer(t, dir)

@@ -49,9 +49,9 @@ func opensWholeAndRises(t *testing.T, release string) {
 		return // the release has only recorded its answers
 	}
 	testwait.Until(t, "the countdown", func() bool { return clusterVersion(s)["rises_at"] != nil })
-	assert.Regexp(t, `The cluster version is 7, and rises to 8 at \S+ \S+ UTC; until it rises, you can go back to 0.9.0`,
+	assert.Regexp(t, `The cluster version is 8, and rises to 9 at \S+ \S+ UTC; until it rises, you can go back to 0.10.0`,
 		must(t, "", "cluster", "members", "--api", s.api))
-	assert.Contains(t, folderFormat(t, folder), `{"format":6}`)
+	assert.Contains(t, folderFormat(t, folder), `{"format":7}`)
 	key, backups := filepath.Join(folder, "cluster.key"), t.TempDir()
 	restore := func(name string) (dir string) {
 		dir = filepath.Join(backups, name)
@@ -61,16 +61,16 @@ func opensWholeAndRises(t *testing.T, release string) {
 	}
 	assert.NotContains(t, storedIn(t, restore("before")), recordThing(persistence.KindSetting, "version-rises"))
 
-	must(t, "The cluster version is now 8", "cluster", "raise-version", "--yes", "--api", s.api)
+	must(t, "The cluster version is now 9", "cluster", "raise-version", "--yes", "--api", s.api)
 	s.p.kill()
-	assert.Contains(t, folderFormat(t, folder), `{"format":7}`)
+	assert.Contains(t, folderFormat(t, folder), `{"format":8}`)
 	require.NoError(t, os.Remove(filepath.Join(folder, "FORMAT")))
 	s.start()
-	assert.Contains(t, folderFormat(t, folder), `{"format":7}`, "a lost file is written anew")
+	assert.Contains(t, folderFormat(t, folder), `{"format":8}`, "a lost file is written anew")
 	restored := restore("after")
-	assert.Contains(t, folderFormat(t, restored), `{"format":7}`)
-	assert.EqualValues(t, 8, clusterVersion(openReleased(t, restored, "--cluster-key-file", key))["current"])
-	must(t, "The cluster version is 8, the newest", "cluster", "raise-version", "--api", s.api)
+	assert.Contains(t, folderFormat(t, restored), `{"format":8}`)
+	assert.EqualValues(t, 9, clusterVersion(openReleased(t, restored, "--cluster-key-file", key))["current"])
+	must(t, "The cluster version is 9, the newest", "cluster", "raise-version", "--api", s.api)
 	same(t, release+"-folder.json", s.wholeWithoutStartTimes)
 	s.expect(http.StatusAccepted, "PUT", "/v1/nodes/guarded/maintenance", map[string]any{"reason": "a write"}) // it gets the typed form
 	restore("typed")

@@ -121,12 +121,12 @@ func TestReleasedFolderOfVersion6OpensAndRises(t *testing.T) { // L1
 		"--drivers-dir", filepath.Join(data, "drivers"), "--enabled-hardware-types", "ipmi,redfish,fake-hardware,strip")
 	same(t, "0.8.0-yard.json", s.whole)
 	assert.Contains(t, fmt.Sprint(s.expect(http.StatusOK, "GET", "/v1/x/problems", nil)), "ticket 4712")
-	assert.Contains(t, folderFormat(t, folder), `{"format":6}`)
+	assert.Contains(t, folderFormat(t, folder), `{"format":7}`)
 	if s.bin != "" {
 		return // the release has only recorded its answers
 	}
 
-	must(t, "The cluster version is now 8", "cluster", "raise-version", "--yes", "--api", s.api)
+	must(t, "The cluster version is now 9", "cluster", "raise-version", "--yes", "--api", s.api)
 	device := newOutlets(t)
 	code, doc := s.call("PATCH", "/v1/nodes/two-supplies", []map[string]any{{"op": "replace", "path": "/driver_info/plugin_port", "value": device.port}})
 	require.Equal(t, http.StatusOK, code, doc)
@@ -135,7 +135,7 @@ func TestReleasedFolderOfVersion6OpensAndRises(t *testing.T) { // L1
 	assert.Equal(t, "on", device.state("/bmcs/13")["power"])
 
 	s.ends()
-	assert.Contains(t, folderFormat(t, folder), `{"format":7}`)
+	assert.Contains(t, folderFormat(t, folder), `{"format":8}`)
 	must(t, "is in order", "verify", folder)
 }
 
@@ -159,15 +159,15 @@ func TestReleasedFolderOfVersion7OpensAndRises(t *testing.T) { // L1
 		}
 		return atRest
 	})
-	assert.Contains(t, folderFormat(t, folder), `{"format":6}`)
+	assert.Contains(t, folderFormat(t, folder), `{"format":7}`)
 	if s.bin != "" {
 		return // the release has only recorded its answers
 	}
 
-	must(t, "The cluster version is now 8", "cluster", "raise-version", "--yes", "--api", s.api)
+	must(t, "The cluster version is now 9", "cluster", "raise-version", "--yes", "--api", s.api)
 	dockKeepsItsOpenWork(t, s, key)
 	s.p.kill()
-	assert.Contains(t, folderFormat(t, folder), `{"format":7}`)
+	assert.Contains(t, folderFormat(t, folder), `{"format":8}`)
 	must(t, "is in order", "verify", folder)
 }
 

@@ -375,7 +375,7 @@ func TestReleasedFolderIsMovedToTheNewFormats(t *testing.T) { // L1
 			return switched && left == 0
 		})
 		same(t, "0.2.0-large.json", answers)
-		must(t, "The cluster version is 7, and 8 is held up: c1 has keep_old_formats set", "cluster", "members", "--api", s.api)
+		must(t, "The cluster version is 8, and 9 is held up: c1 has keep_old_formats set", "cluster", "members", "--api", s.api)
 		s.p.kill()
 		s.start()
 	}

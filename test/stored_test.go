@@ -166,6 +166,7 @@ func TestStoredFormatsAreThoseOfTheFolder(t *testing.T) { // L1
 		5: {"log": 3, "record": 1, "value": 3, "backup": 3},
 		6: {"log": 3, "record": 1, "value": 3, "backup": 3},
 		7: {"log": 3, "record": 1, "value": 3, "backup": 3},
+		8: {"log": 3, "record": 1, "value": 3, "backup": 3},
 	}
 	assert.Equal(t, ofFolder[datadir.NewestFormat], state.Formats())
 }

@@ -117,7 +117,7 @@ func TestWayBackThroughABackup(t *testing.T) { // L1
 	key := newKey(t)
 	s, release := upgradedSite(t, "--cluster-key-file", key)
 	l, backup := newRoster(s), filepath.Join(t.TempDir(), "ferrite.backup")
-	must(t, "The cluster version is now 8", "cluster", "raise-version", "--yes", "--api", s.api)
+	must(t, "The cluster version is now 9", "cluster", "raise-version", "--yes", "--api", s.api)
 	must(t, "", "node", "power", "off", "n1-2", "--wait", "--api", s.api) // its idempotency key is a new kind of record
 	must(t, "", "backup", backup, "--api", s.api)
 	s.ends()

@@ -14,9 +14,9 @@ import (
 	"ferrite/internal/testkit/testwait"
 )
 
-// A cluster has come from 0.7.0 to 0.9.0, and keep_old_formats holds it at version 6. Its first upgraded conductor takes it to version 7,
-// although 0.9.0 leads. The way back to 0.9.0 stays open.
-func TestUpgradeOneByOneFromVersion6(t *testing.T) { // L1
+// A cluster has come from 0.7.0 to 0.10.0, and keep_old_formats holds it at version 7. Its first upgraded conductor takes it to version 8,
+// although 0.10.0 leads. The way back to 0.10.0 stays open.
+func TestUpgradeOneByOneFromVersion7(t *testing.T) { // L1
 	release := releaseBinary(t, latest)
 	e := releasedMembers(t, "0.7.0")
 	allHave := func(version float64) {
@@ -30,20 +30,20 @@ func TestUpgradeOneByOneFromVersion6(t *testing.T) { // L1
 		s.bin, s.args = release, append(s.args, keep)
 	}
 	e.startAll()
-	allHave(6)
+	allHave(7)
 
 	finish := upgradeLoad(t, e)
 	first := e.others(e.leader())[0]
 	e.restartAs(first, "")
-	allHave(7)
+	allHave(8)
 	e.restartAs(first, release)
 
 	for _, s := range e.all {
 		s.args = slices.DeleteFunc(s.args, func(arg string) bool { return arg == keep })
 		e.restartAs(s, "")
 	}
-	must(t, "you can go back to 0.9.0", "cluster", "members", "--api", first.api)
-	must(t, "The cluster version is now 8", "cluster", "raise-version", "--yes", "--api", first.api)
+	must(t, "you can go back to 0.10.0", "cluster", "members", "--api", first.api)
+	must(t, "The cluster version is now 9", "cluster", "raise-version", "--yes", "--api", first.api)
 	finish()
 }
 
@@ -51,7 +51,7 @@ func TestUpgradeOneByOneFromVersion6(t *testing.T) { // L1
 func TestUpgradeKeepsTheCommandsOfThePreviousRelease(t *testing.T) { // L1
 	bin := releaseBinary(t, latest)
 	s := openInPlace(t, filepath.Join(releasedData(t, "0.7.0"), "folder"))
-	must(t, "The cluster version is now 8", "cluster", "raise-version", "--yes", "--api", s.api)
+	must(t, "The cluster version is now 9", "cluster", "raise-version", "--yes", "--api", s.api)
 	s.expect(http.StatusCreated, "POST", "/v1/nodes", map[string]any{"name": "n", "driver": "fake-hardware"})
 	must(t, "", "node", "power", "off", "n", "--wait", "--api", s.api) // its idempotency key is a new kind of record
 

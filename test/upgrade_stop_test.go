@@ -73,7 +73,7 @@ func dataIn(t *testing.T, dir string) map[string]string {
 }
 
 func TestUpgradeByAFullStop(t *testing.T) { // L1
-	for _, release := range []string{"0.1.0", "0.2.0", "0.3.0", "0.4.0", "0.5.0", "0.6.0", "0.7.0", "0.8.0", "0.9.0"} {
+	for _, release := range []string{"0.1.0", "0.2.0", "0.3.0", "0.4.0", "0.5.0", "0.6.0", "0.7.0", "0.8.0", "0.9.0", "0.10.0"} {
 		t.Run(release, func(t *testing.T) {
 			e := runningOn(t, release)
 			finish := upgradeLoad(t, e)
@@ -85,21 +85,21 @@ func TestUpgradeByAFullStop(t *testing.T) { // L1
 			e.startAll()
 			finish()
 			testwait.Until(t, "the countdown", func() bool { return clusterVersion(e.all[0])["rises_at"] != nil })
-			must(t, "The cluster version is now 8", "cluster", "raise-version", "--yes", "--api", e.all[1].api)
+			must(t, "The cluster version is now 9", "cluster", "raise-version", "--yes", "--api", e.all[1].api)
 		})
 	}
 }
 
 func TestUpgradeBesideAnOutdatedReleaseIsRefused(t *testing.T) { // L1
-	for _, release := range []string{"0.1.0", "0.2.0", "0.3.0", "0.4.0", "0.5.0", "0.6.0", "0.7.0", "0.8.0"} {
+	for _, release := range []string{"0.1.0", "0.2.0", "0.3.0", "0.4.0", "0.5.0", "0.6.0", "0.7.0", "0.8.0", "0.9.0"} {
 		t.Run(release, func(t *testing.T) {
 			e := runningOn(t, release)
 			c1, c3, old := e.all[0], e.all[2], e.all[0].bin
 			e.must(http.StatusCreated, "POST", "/v1/nodes", map[string]any{"name": "n", "driver": "fake-hardware"})
 			c1.ends()
 			before := dataIn(t, c1.dir)
-			c1.refusesToStart("", "a release before 0.9.0 runs on c2 and c3")
-			require.Contains(t, c1.p.out.String(), "upgrade all conductors to 0.9.0 first")
+			c1.refusesToStart("", "a release before 0.10.0 runs on c2 and c3")
+			require.Contains(t, c1.p.out.String(), "upgrade all conductors to 0.10.0 first")
 			require.Equal(t, before, dataIn(t, c1.dir))
 			c1.bin = old
 			e.startAll()
@@ -119,9 +119,9 @@ func TestUpgradeBesideAnOutdatedReleaseIsRefused(t *testing.T) { // L1
 				if err != nil || code != http.StatusAccepted {
 					return false
 				}
-				return strings.Contains(must(t, "", "cluster", "members", "--api", c1.api), "runs a release before 0.9.0, and is kept out")
+				return strings.Contains(must(t, "", "cluster", "members", "--api", c1.api), "runs a release before 0.10.0, and is kept out")
 			})
-			testwait.Until(t, "c3 to log the reason", func() bool { return strings.Contains(c3.p.out.String(), "c3 runs a release before 0.9.0") })
+			testwait.Until(t, "c3 to log the reason", func() bool { return strings.Contains(c3.p.out.String(), "c3 runs a release before 0.10.0") })
 			c3.p.kill()
 			c3.bin = ""
 			e.startAll()

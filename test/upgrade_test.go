@@ -44,7 +44,7 @@ func TestUpgradeOneByOne(t *testing.T) { // L1, L4
 			refused(t, "c3 runs an older version (upgrade it)", "cluster", "raise-version", "--yes", "--api", e.all[0].api)
 		}
 	}
-	must(t, "The cluster version is now 8", "cluster", "raise-version", "--yes", "--api", e.all[1].api)
+	must(t, "The cluster version is now 9", "cluster", "raise-version", "--yes", "--api", e.all[1].api)
 	finish()
 	keepsOut(e, release)
 	bmcs := simtest.Redfish(t, simtest.Fleet(t, nil), "")
@@ -126,14 +126,14 @@ func upgradeLoad(t *testing.T, e *ensemble) (finish func()) {
 func keepsOut(e *ensemble, release string) {
 	t, c3 := e.t, e.all[2]
 	const newer = "written by a newer ferrite"
-	testwait.Until(t, "c3 to mark its folder", func() bool { return strings.Contains(folderFormat(t, c3.dir), `{"format":7}`) })
+	testwait.Until(t, "c3 to mark its folder", func() bool { return strings.Contains(folderFormat(t, c3.dir), `{"format":8}`) })
 	c3.ends()
 	own, before := c3.dir, listing(t, c3.dir)
 	c3.refusesToStart(release, newer)
 	require.Equal(t, before, listing(t, own))
 	require.NoError(t, os.Remove(filepath.Join(own, "FORMAT")))
 	c3.launch()
-	testwait.Until(t, "c3 to be refused", func() bool { return strings.Contains(c3.p.out.String(), "c3 knows only version 7") })
+	testwait.Until(t, "c3 to be refused", func() bool { return strings.Contains(c3.p.out.String(), "c3 knows only version 8") })
 	c3.p.kill()
 	must(t, "is in order", "verify", own)
 	c3.dir = t.TempDir()

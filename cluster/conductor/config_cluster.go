@@ -26,11 +26,10 @@ type Cluster struct {
 	Profile   string   `setting:"gossip_profile"`     // a name of cluster.Profiles
 	// Inherited gives the settings to pass on to a conductor that joins by token; nil = tokens are refused. It needs Config.APITLS.
 	Inherited func() map[string]string
-	// Marks tell new members which kinds of settings this one applies (ADR 77).
+	// Marks tell new members of 0.10.0 which kinds of settings this one applies (ADR 77).
 	Marks uint8
-	// Entering is called before a new data folder gets its log, with the Marks of the members that have one. Its error
-	// ends the start. It may be nil.
-	Entering func(peers []uint8) error
+	// Entering is called before a new data folder gets its log. Its error ends the start. It may be nil.
+	Entering func() error
 	// TLS returns the configuration for each new connection, in or out, because certificates are renewed. nil = plaintext.
 	TLS func() *tls.Config
 	// Cable carries all traffic to other conductors; nil = the network.

@@ -77,7 +77,7 @@ func (c *core) gossip(ctx context.Context, keys [][]byte) (*raftstore.Net, error
 		return nil, errors.Join(context.Cause(starting), raft.Close())
 	}
 	if fresh && x.Entering != nil {
-		if err := x.Entering(c.candidate.PeerMarks()); err != nil {
+		if err := x.Entering(); err != nil {
 			return nil, errors.Join(err, raft.Close())
 		}
 	}

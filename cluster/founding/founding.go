@@ -62,16 +62,6 @@ func (c *Candidate) Gather(ctx context.Context, fresh bool) (begin bool, err err
 	}
 }
 
-// PeerMarks returns the Marks of the members that have a log.
-func (c *Candidate) PeerMarks() (marks []uint8) {
-	for _, m := range c.Membership.View().Members {
-		if !m.Fresh {
-			marks = append(marks, m.Marks)
-		}
-	}
-	return marks
-}
-
 func waitingHint(expect int) string {
 	if expect > 1 {
 		return "start the others; if they run, check their cluster key and that the gossip port is open for TCP and UDP"

@@ -16,5 +16,5 @@ func TestOnlyAnOutdatedConductorAtWorkRefusesAStart(t *testing.T) { // L1
 	require.NoError(t, outdatedAtWork(cluster.NewView(1, members)))
 
 	members = append(members, cluster.Member{Name: "c3", Outdated: true}, cluster.Member{Name: "c4", Outdated: true, Cut: true})
-	require.ErrorContains(t, outdatedAtWork(cluster.NewView(2, members)), "a release before 0.9.0 runs on c3 and c4,")
+	require.ErrorContains(t, outdatedAtWork(cluster.NewView(2, members)), "a release before 0.10.0 runs on c3 and c4,")
 }

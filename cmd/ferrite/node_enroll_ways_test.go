@@ -4,7 +4,6 @@
 package main
 
 import (
-	"encoding/json"
 	"fmt"
 	"net/http"
 	"os"
@@ -72,9 +71,6 @@ func TestEveryWayOfEnrollingEndsAlike(t *testing.T) {
 		"single requests": func(t *testing.T, _ *client.Client, address string) {
 			typed(t, without(t, address, arrivalPath, http.StatusForbidden))
 		},
-		"a conductor of 0.9.0": func(t *testing.T, _ *client.Client, address string) {
-			typed(t, withoutVerdicts(t, address))
-		},
 		"killed between single requests": func(t *testing.T, api *client.Client, address string) {
 			killed(t, api, without(t, address, arrivalPath, http.StatusForbidden))
 		},
@@ -109,24 +105,6 @@ func TestEveryWayOfEnrollingEndsAlike(t *testing.T) {
 			checkArrivingRows(t, api)
 		})
 	}
-}
-
-// withoutVerdicts returns the address of a conductor that reports a serial number, and leaves the comparison to the command.
-func withoutVerdicts(t *testing.T, address string) string {
-	api := client.New(address, client.WithVersion("latest"))
-	t.Cleanup(api.Close)
-	return intercepting(t, address, func(w http.ResponseWriter, r *http.Request) bool {
-		if r.URL.Path != arrivalPath {
-			return false
-		}
-		var a wire.Arrival
-		var found wire.Arrived
-		assert.NoError(t, json.NewDecoder(r.Body).Decode(&a))
-		assert.NoError(t, api.Do(r.Context(), http.MethodPost, arrivalPath, a, &found))
-		found.SerialCheck, found.Error, found.Status = "", "", 0
-		assert.NoError(t, json.NewEncoder(w).Encode(found))
-		return true
-	})
 }
 
 func writeArrivingRows(t *testing.T) {

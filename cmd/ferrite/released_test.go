@@ -78,15 +78,7 @@ func takes(c *cobra.Command, name string) string {
 }
 
 // newDefaults have changed on purpose since the release. Each has an upgrade step in the changelog.
-var newDefaults = map[string]string{
-	"api.project_can_set_addresses":        "false",
-	"max_concurrent_clean":                 "0",
-	"max_concurrent_deploy":                "0",
-	"max_teardowns_per_hour":               "auto",
-	"agent.require_tls":                    "true",
-	"deploy.hold_nodes_with_missing_disks": "true",
-	"api.public_sensor_metrics":            "false",
-}
+var newDefaults = map[string]string{}
 
 // TestReleasedSettingsWork: a settings file of the released version says the same, and what it leaves out is as it was.
 func TestReleasedSettingsWork(t *testing.T) {

@@ -22,10 +22,10 @@ import (
 )
 
 // next is the upcoming release; CHANGELOG.md lists its changes.
-const next = "0.10.0"
+const next = "0.11.0"
 
 var (
-	// version of this binary. A release is built with -ldflags "-X main.version=0.10.0"; the others are named by time and
+	// version of this binary. A release is built with -ldflags "-X main.version=0.11.0"; the others are named by time and
 	// hash of their commit, so that dpkg and users see which of two is newer.
 	version string
 	// commit is time and hash, like 202612291530.1a2b3c4: make gives it, since not every build has git's stamp.

@@ -58,7 +58,7 @@ func TestBuildsAreToldApart(t *testing.T) {
 	order := []string{
 		"0.1.0",
 		"0.2.0~git202612270701.fffffff", // as the packages of 0.2.0 and 0.3.0 are named
-		"0.9.0",
+		"0.10.0",
 		between(stamp(nil)),
 		next + "~git20261217.fffffff", // as builds were named at first
 		between(stamp(settings("2026-12-17T23:59:00-05:00", "ffffffffffff"))),

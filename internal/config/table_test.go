@@ -136,7 +136,7 @@ Where an ironic.conf leaves these options out, Ferrite does not behave like the 
 ## After an upgrade
 
 Releases before 0.7.0 ignored or misread parts of Ironic's files and variables. So a conductor that has those **does not start on the data folder or the restored backup of such a release
-until you confirm them**, and neither does a new member beside a conductor of 0.9.0 that still holds them back. This does not concern a site that began later, or has confirmed them all.
+until you confirm them**. This does not concern a site that began later, or has confirmed them all.
 "ferrite config check --data-dir" tells you beforehand. Review what applies once you confirm:
 
 * ironic.conf.d, and every --config but the last. Several YAML files need the confirmation too, on a folder from before 0.5.0.

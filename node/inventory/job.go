@@ -57,12 +57,12 @@ type JobSpec struct {
 	Wait        bool          // a node is finished when its operation ends, not when its request is accepted
 	DryRun      bool
 	ExpectInUse *int `json:",omitempty"` // machines in use that its creator expects to lose, for display; Counted says whether that is checked
-	OnlySeen    bool `json:",omitzero"`  // nobody has stated ExpectInUse: it counts the instances that a client has seen; from cluster version 8 on
+	OnlySeen    bool `json:",omitzero"`  // nobody has stated ExpectInUse: it counts the instances that a client has seen
 
 	DefaultPace bool `json:",omitzero"` // its creator has set no pace, so its work decides
-	KeepsOff    bool `json:",omitzero"` // a power-off with keep_off (P15); from cluster version 8 on
+	KeepsOff    bool `json:",omitzero"` // a power-off with keep_off (P15)
 
-	WaveCheck WaveCheck `json:",omitempty"` // from cluster version 8 on
+	WaveCheck WaveCheck `json:",omitempty"`
 }
 
 // UpdatesFirmware reports whether the job has the verb JobFirmware in the API.

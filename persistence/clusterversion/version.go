@@ -39,29 +39,6 @@ type Feature struct {
 	Needs Version
 }
 
-// WaveChecks stores that a job's waves wait to be continued. A member of 0.9.0 would start them at once. A restore cancels such a job.
-var WaveChecks = Feature{Name: "a job that waits between its waves", Needs: V8}
-
-// SignOuts stamps sessions, and stores the stamps of ended ones. A member of 0.9.0 would accept those, and refuse stamped cookies.
-var SignOuts = Feature{Name: "ending a session's copies by signing out", Needs: V8}
-
-// UnstatedCount stores that nobody has stated a rebuild job's count of machines in use. A member of 0.9.0 would drop that.
-var UnstatedCount = Feature{Name: "counting unconfirmed rebuild jobs against the default limit on teardowns", Needs: V8}
-
-// BrokenUpdates stores in a power job or operation whether it may break another tool's update. A member of 0.9.0 would fail each node
-// of such a job. A restore ends both.
-var BrokenUpdates = Feature{Name: "storing whether a power cut may break an update", Needs: V8}
-
-// KeyedRefusals stores a refusal under its idempotency key. A member of 0.9.0 would answer a repeat as if it had succeeded.
-var KeyedRefusals = Feature{Name: "stopping a request whose repeat was refused", Needs: V8}
-
-// DeploymentLessees lets a deployment name its lessee. A member of 0.9.0 would deploy without one. A restore keeps the lease.
-var DeploymentLessees = Feature{Name: "naming the lessee of a deployment", Needs: V8}
-
-// FleetStops stores that a machine is kept off, and that a shutdown ends in a power cut. A member of 0.9.0 would drop both, and start the
-// machine. A restore keeps it from being started, but cuts it only once it has been seen off again, or after a new request.
-var FleetStops = Feature{Name: "keeping a machine off, or forcing it off after a time", Needs: V8}
-
 // StopReasons stores the time and the project of each reason that holds a node. A member of 0.10.0 would drop them. A restore keeps them.
 var StopReasons = Feature{Name: "storing the time and the project of each reason for a stop or a maintenance", Needs: V9}
 

@@ -92,7 +92,8 @@ func TestTheFormatFollowsTheClusterVersionAndNeverFalls(t *testing.T) { // L1
 	require.Contains(t, fileAt(clusterversion.V4), `{"format":3}`)
 	require.Contains(t, fileAt(clusterversion.V5), `{"format":4}`)
 	require.Contains(t, fileAt(clusterversion.V6), `{"format":5}`)
-	require.Contains(t, fileAt(clusterversion.V7), `{"format":6}`, "0.9.0 must still open the folder")
-	require.Contains(t, fileAt(clusterversion.V8), `{"format":7}`)
-	require.Contains(t, fileAt(clusterversion.V3), `{"format":7}`)
+	require.Contains(t, fileAt(clusterversion.V7), `{"format":6}`)
+	require.Contains(t, fileAt(clusterversion.V8), `{"format":7}`, "0.10.0 must still open the folder")
+	require.Contains(t, fileAt(clusterversion.V9), `{"format":8}`)
+	require.Contains(t, fileAt(clusterversion.V3), `{"format":8}`)
 }

@@ -9,7 +9,7 @@ import (
 )
 
 // Marks say which of the settings that earlier releases ignored apply on a folder (ADR 77). Each is an empty file.
-// Backups and gossip carry the bits, so these never change. A conductor of 0.9.0 holds back the settings of each mark that is missing.
+// Backups and gossip carry the bits, so these never change.
 type Marks uint8
 
 // The marks of a folder.

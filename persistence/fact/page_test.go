@@ -28,7 +28,7 @@ var descriptions = [][2]string{
 	{"cluster_key_rotation join-tokens", "the phase of a key rotation, and the digests and creators of join tokens"},
 	{"api-token/", "each [API token](../guides/AUTH.md#api-tokens): its digest, role, creator and last use"},
 	{"person/ blocks sign-in-rules", "each [person of the company sign-in](../guides/SIGN-IN.md#what-ferrite-stores) with names, IDs and claims, the blocked ones, and the digest of each conductor's `oidc.roles_file`"},
-	{"sign-outs/", "the sessions that each user has [ended](../guides/AUTH.md#signing-out), from cluster version 8 on"},
+	{"sign-outs/", "the sessions that each user has [ended](../guides/AUTH.md#signing-out)"},
 	{"user-files/", "each conductor's files of users and roles: their paths, keyed digests, and the creators of API tokens whom they lack"},
 	{"images", "the catalog of named images, with the first digits of their former checksums, which 0.5.0 drops when it writes"},
 	{"baselines baseline/", "the mark of the last change to [baselines](../guides/FIRMWARE.md), and each baseline"},

@@ -105,7 +105,7 @@ func TestTheVersionRisesADayAfterTheLastUpgrade(t *testing.T) { // L1
 		for _, dir := range u.dirs {
 			format, err := os.ReadFile(filepath.Join(dir, "FORMAT"))
 			require.NoError(t, err)
-			require.Contains(t, string(format), `{"format":7}`)
+			require.Contains(t, string(format), `{"format":8}`)
 		}
 	})
 }
@@ -177,7 +177,7 @@ func TestAFeatureWaitsUntilAnOperatorRaisesTheVersion(t *testing.T) { // L1
 		u.run(state.Bounds{}, "c3")
 		err := u.of["c2"].Versions.Require(t.Context(), feature)
 		require.ErrorIs(t, err, persistence.ErrVersionTooLow)
-		require.ErrorContains(t, err, "teleportation needs cluster version 8, and this cluster has version 7")
+		require.ErrorContains(t, err, "teleportation needs cluster version 9, and this cluster has version 8")
 		u.has(clusterversion.Floor)
 
 		for _, s := range u.of { // followers and the leader, before and after the rise
@@ -186,7 +186,7 @@ func TestAFeatureWaitsUntilAnOperatorRaisesTheVersion(t *testing.T) { // L1
 		}
 		cfg := u.config("c4", false)
 		raftstore.KnowOnly(clusterversion.Floor)(&cfg)
-		require.ErrorContains(t, <-opened(cfg), "has cluster version 8, and c4 knows only version 7")
+		require.ErrorContains(t, <-opened(cfg), "has cluster version 9, and c4 knows only version 8")
 	})
 }
 
@@ -222,6 +222,6 @@ func TestAnOutdatedReleaseIsRefusedEvenBelowTheFloor(t *testing.T) { // L1
 	t.Parallel()
 	c := newCrowd(t)
 	c.join("c1", true)
-	const hello = `{"Version":1,"Knows":6,"Name":"c2","ID":"c2#1","Process":1}`
-	require.Contains(t, c.greeted("c1", hello), "c2 runs a release before 0.9.0")
+	const hello = `{"Version":1,"Knows":7,"Name":"c2","ID":"c2#1","Process":1}`
+	require.Contains(t, c.greeted("c1", hello), "c2 runs a release before 0.10.0")
 }

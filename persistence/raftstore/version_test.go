@@ -109,7 +109,7 @@ func TestAnOlderConductorIsRefusedAfterTheRise(t *testing.T) { // L1
 		c.rises(s)
 		cfg := c.config("c2", false)
 		raftstore.KnowOnly(clusterversion.Floor)(&cfg)
-		require.ErrorContains(t, <-opened(cfg), "c1 has cluster version 8, and c2 knows only version 7: upgrade the older one")
+		require.ErrorContains(t, <-opened(cfg), "c1 has cluster version 9, and c2 knows only version 8: upgrade the older one")
 		require.Len(t, s.Members.List(t.Context()), 1)
 	})
 }

@@ -172,14 +172,11 @@ func contentOf(t *testing.T, value any) (content any) {
 	return content
 }
 
-// newestFields are those that no conductor stores below the newest cluster version (L1).
-var newestFields = []string{
-	"Node.ErrorSince", "Node.Copies", "Node.KeptOff", "Node.RenamedAt", "KnownMachine.Erasure", "Identity.MAC", "JobSpec.OnlySeen", "JobSpec.WaveCheck",
-	"Intent.SparesUpdate", "Intent.BreaksUpdate", "Intent.LeavesOff", "Intent.Forces", "Intent.Restores", "Intent.SelfOff",
-}
+// newestFields are those that no conductor stores below the newest cluster version (L1), as Type.Field.
+var newestFields []string
 
 // newestKinds are likewise stored only at the newest version.
-var newestKinds = []persistence.Kind{persistence.KindErasure}
+var newestKinds []persistence.Kind
 
 // samplesAt returns the samples as a cluster of a version can have them.
 func samplesAt(version clusterversion.Version) []persistence.Put {

@@ -178,7 +178,7 @@ func start(t *testing.T, o options, seed uint64) *run {
 	if lan != nil {
 		host = rig.Here
 	}
-	r.world = world.Start(t, world.Config{Seed: seed, Machines: o.machines, Host: host, Log: r.log, HoldsCommands: o.latest == ""})
+	r.world = world.Start(t, world.Config{Seed: seed, Machines: o.machines, Host: host, Log: r.log})
 	r.site = site.Start(t, site.Config{Seed: seed, Binary: o.binary, Latest: o.latest, LAN: lan, Reports: reports, Settings: r.world.Settings(), Log: r.log})
 	r.world.Balance(r.site.APIs(), r.site.Boots())
 	r.crowd = users.New(users.Config{Seed: seed, APIs: r.site.APIs(), Command: r.site.Command, Machines: r.world.Machines, Folder: t.TempDir(), Log: r.log})

@@ -38,8 +38,7 @@ type sealed struct {
 	Project string             `json:",omitzero"` // that an attempt asks for, or that a session has got
 	Stamp   signouts.Stamp     `json:",omitzero"` // of a session
 
-	// System marks a session of the system scope. One of release 0.5.0 may have neither this nor a project, and then
-	// has the widest scope of its person.
+	// System marks a session of the system scope.
 	System bool `json:",omitzero"`
 }
 

@@ -95,9 +95,6 @@ func (w *work) newJob(args map[string]any) (*inventory.Job, error) {
 	if err := parseOptions(&w.spec, args); err != nil {
 		return nil, err
 	}
-	if err := cmp.Or(w.requireBrokenUpdates(), w.requireWaveChecks()); err != nil {
-		return nil, err
-	}
 	setPace(&w.spec, args)
 	job := &inventory.Job{UUID: uuid.NewString()}
 	if v := args["uuid"]; v != nil { // lets a client repeat a POST whose answer was lost

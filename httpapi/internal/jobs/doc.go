@@ -32,7 +32,6 @@ type Service struct {
 
 	Jobs      Store
 	Baselines baselinejob.Source
-	Versions  ops.Versions
 	Problems  interface {
 		OpenProblems(*node.Node) []health.Problem
 	}

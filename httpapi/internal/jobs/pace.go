@@ -16,7 +16,6 @@ import (
 	"ferrite/node"
 	"ferrite/node/inventory"
 	"ferrite/node/inventory/pace"
-	"ferrite/persistence/clusterversion"
 )
 
 // setPace settles the window of a job whose options have been read. DefaultPace says that it has inherited no pace from a first job.
@@ -101,16 +100,6 @@ func wavesOverlap(spec inventory.JobSpec, nodes int) bool {
 	}
 	waitsForSystems := spec.Interval > 0 || spec.WaveCheck == inventory.CheckAfter
 	return restarts && nodes > spec.WaveSize && !waitsForSystems
-}
-
-// requireWaveChecks refuses a job whose waves wait while a conductor may run it that would not.
-func (w work) requireWaveChecks() error {
-	if w.spec.WaveCheck == "" || w.s.Versions == nil {
-		return nil
-	}
-	ctx, cancel := w.c.Waiting(w.ctx)
-	defer cancel()
-	return w.s.Versions.Require(ctx, clusterversion.WaveChecks)
 }
 
 // checkWaves refuses overlapping waves that restart several machines in use. in is the request for the job. plan is called only if

@@ -21,7 +21,6 @@ import (
 	"ferrite/node/inventory"
 	"ferrite/node/inventory/wire"
 	"ferrite/persistence"
-	"ferrite/persistence/clusterversion"
 )
 
 // DeploymentArg is the argument that makes a provision job a deployment, or a rebuild if that is its target.
@@ -60,14 +59,10 @@ func deploymentIn(spec inventory.JobSpec, body string) (*instance.Request, error
 
 // authorizeDeployment refuses a token with access rules: they are not stored with the job, and checkCalls covers only one route (J4).
 func (w work) authorizeDeployment() error {
-	switch q, _ := deploymentIn(w.spec, w.body); {
-	case q != nil && w.c.Calls.Limited():
+	if q, _ := deploymentIn(w.spec, w.body); q != nil && w.c.Calls.Limited() {
 		return refuse(node.Forbidden, "A token with access rules cannot deploy by a job: send one request for each node.")
-	case q != nil && q.Lessee != "":
-		return w.c.RequireLessees(w.ctx)
-	default:
-		return nil
 	}
+	return nil
 }
 
 // bindToSeen limits a new job to the machines in use that its creator has seen (J7). in is the request that creates it.
@@ -85,7 +80,7 @@ func (s *Service) bindToSeen(spec *inventory.JobSpec, in map[string]any, targets
 	machines.Skips = func(n *node.Node) bool { return !q.Seen.Covers(n) }
 	err = spec.CountInUse(math.MaxInt, targets, machines)
 	spec.ExpectInUse = cmp.Or(stated, new(len(q.Seen)))
-	spec.OnlySeen = stated == nil && (s.Versions == nil || s.Versions.Has(clusterversion.UnstatedCount))
+	spec.OnlySeen = stated == nil
 	return err
 }
 

@@ -17,8 +17,6 @@ import (
 	"ferrite/internal/text/prose"
 	"ferrite/node"
 	"ferrite/node/inventory"
-	"ferrite/node/inventory/wire"
-	"ferrite/persistence/clusterversion"
 )
 
 func powerBody(target string, args map[string]any, _ any) (any, error) {
@@ -32,20 +30,6 @@ func powerBody(target string, args map[string]any, _ any) (any, error) {
 		param.Bool(args, ops.BrokenUpdateArg, new(bool)),
 		err,
 	)
-}
-
-// requireBrokenUpdates refuses a power job that accepts a broken update while a conductor may run it that would fail it.
-func (w work) requireBrokenUpdates() error {
-	if w.spec.Verb != inventory.JobPower || w.s.Versions == nil {
-		return nil
-	}
-	if args, _ := wire.DecodeObject([]byte(w.body)); args[ops.BrokenUpdateArg] == nil { // powerBody has made it
-		return nil
-	}
-
-	ctx, cancel := w.c.Waiting(w.ctx)
-	defer cancel()
-	return w.s.Versions.Require(ctx, clusterversion.BrokenUpdates)
 }
 
 func sendPower(r nodeRequest, n *node.Node) error {

@@ -36,7 +36,7 @@ func (w work) allowStop() error {
 	}
 	args, _ := wire.DecodeObject([]byte(w.body)) // powerBody has made and checked it
 	stop, _ := ops.ParseStop(node.PowerState(w.spec.Target), args)
-	return w.c.AllowStop(w.ctx, stop)
+	return w.c.AllowStop(stop)
 }
 
 // sendRestore ends only a stop that is older than the job, whose waves may take hours.
@@ -44,7 +44,7 @@ func sendRestore(r nodeRequest, n *node.Node) error {
 	if n.KeptOff == nil {
 		return errUnchanged
 	}
-	if err := r.c.AllowStop(r.ctx, ops.Stop{Restores: true}); err != nil {
+	if err := r.c.AllowStop(ops.Stop{Restores: true}); err != nil {
 		return err
 	}
 	return r.c.Command(r.ctx, n, node.RestorePower{Asked: r.created})

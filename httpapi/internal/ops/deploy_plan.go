@@ -21,13 +21,12 @@ import (
 	"ferrite/node/inventory/wire"
 	"ferrite/node/rootdevice"
 	"ferrite/persistence"
-	"ferrite/persistence/clusterversion"
 )
 
 // PlanInstallation returns what a deployment or a rebuild would do to a node, and the message that does it. There is no message if the
 // answer is Unchanged.
 func (c Caller) PlanInstallation(ctx context.Context, n *node.Node, q instance.Request) (instance.Answer, node.SetProvision, error) {
-	if err := c.authorizeLease(ctx, n, q); err != nil {
+	if err := c.authorizeLease(n, q); err != nil {
 		return instance.Answer{}, node.SetProvision{}, err
 	}
 	plan, err := c.planInstance(ctx, n, q)
@@ -58,25 +57,14 @@ func (c Caller) PlanInstallation(ctx context.Context, n *node.Node, q instance.R
 }
 
 // authorizeLease holds a deployment that names a lessee to the rules of a PATCH that sets one.
-func (c Caller) authorizeLease(ctx context.Context, n *node.Node, q instance.Request) error {
+func (c Caller) authorizeLease(n *node.Node, q instance.Request) error {
 	if q.Lessee == "" {
 		return nil
 	}
 	return cmp.Or(
 		c.Require(policy.Must("node:update:lessee"), TargetOf(n)),
 		c.RequireCall(http.MethodPatch, n.UUID, n.Name, ""),
-		c.RequireLessees(ctx),
 	)
-}
-
-// RequireLessees refuses a deployment with a lessee while a conductor may get it that would leave the lessee out.
-func (c Caller) RequireLessees(ctx context.Context) error {
-	if c.Versions == nil {
-		return nil
-	}
-	ctx, cancel := c.Waiting(ctx)
-	defer cancel()
-	return c.Versions.Require(ctx, clusterversion.DeploymentLessees)
 }
 
 // CannotInstall is the refusal of a deployment or a rebuild of one node.

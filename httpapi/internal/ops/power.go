@@ -56,7 +56,7 @@ func (c Caller) SetPower(ctx context.Context, n *node.Node, target node.PowerSta
 	if err != nil {
 		return err
 	}
-	if err := c.AllowStop(ctx, stop); err != nil {
+	if err := c.AllowStop(stop); err != nil {
 		return err
 	}
 	return c.Command(ctx, n, stop.Message(m))

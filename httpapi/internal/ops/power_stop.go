@@ -4,7 +4,6 @@
 package ops
 
 import (
-	"context"
 	"strings"
 	"time"
 	"unicode/utf8"
@@ -12,7 +11,6 @@ import (
 	"ferrite/httpapi/internal/param"
 	"ferrite/httpapi/policy"
 	"ferrite/node"
-	"ferrite/persistence/clusterversion"
 )
 
 // The arguments of a power-off that make it an emergency stop (P15).
@@ -51,22 +49,13 @@ func ParseStop(target node.PowerState, args map[string]any) (stop Stop, err erro
 	}
 }
 
-// AllowStop refuses a stop that the caller or the cluster may not make.
-func (c Caller) AllowStop(ctx context.Context, stop Stop) error {
-	if stop == (Stop{}) {
-		return nil
-	}
+// AllowStop refuses a stop that the caller may not make.
+func (c Caller) AllowStop(stop Stop) error {
 	if (stop.Reason != "" || stop.Restores) && !c.Who.IsOperator() {
 		return refuse(node.Forbidden, "A project may not keep a machine off, or end that: ask an operator. Operators are the callers with the system scope, "+
 			"unless the policy rule %s says otherwise.", policy.OperatorRule)
 	}
-	if c.Versions == nil || c.Versions.Has(clusterversion.FleetStops) {
-		return nil
-	}
-
-	ctx, cancel := c.Waiting(ctx)
-	defer cancel()
-	return c.Versions.Require(ctx, clusterversion.FleetStops)
+	return nil
 }
 
 // Message returns the message that stands for a power request with the stop.

@@ -35,7 +35,7 @@ func Enroll(a wire.Arrival, r Records) Stage {
 	case state == node.Manageable:
 		p.compareLate()
 	}
-	p.Outcome = judgeColumns(p.n, JudgeSerial(a, p.Outcome))
+	p.Outcome = judgeColumns(p.n, judgeSerial(a, p.Outcome))
 	return p.result()
 }
 

@@ -20,8 +20,8 @@ import (
 
 // This file compares a node with what its source says, for every client.
 
-// JudgeSerial adds to the last outcome of a machine how its serial number compares. One that differs fails it, unless it is advisory.
-func JudgeSerial(a wire.Arrival, found wire.Arrived) wire.Arrived {
+// judgeSerial adds to the last outcome of a machine how its serial number compares. One that differs fails it, unless it is advisory.
+func judgeSerial(a wire.Arrival, found wire.Arrived) wire.Arrived {
 	switch {
 	case a.Serial == "" || found.Awaits != "":
 	case cell.Spells(a.Serial, found.Serial):

@@ -31,7 +31,7 @@ var (
 )
 
 // Stamp names one session as EXPIRY-USER-LINEAGE-RANDOM, so stamps sort by their expiry. It is no secret. Sessions that began below
-// the cluster version for stamps have "".
+// cluster version 8 have "".
 type Stamp string
 
 func (s Stamp) parts() (user, lineage string) {
@@ -60,17 +60,16 @@ func (r *record) has(s Stamp) bool { return s <= r.UpTo || slices.Contains(r.End
 type Registry struct {
 	users   fact.Many[record]
 	lineage func() apitoken.Lineage
-	enabled func() bool
 }
 
-// New returns the registry in a store. enabled reports whether all conductors understand stamps.
-func New(store apitoken.Store, lineage func() apitoken.Lineage, enabled func() bool) *Registry {
-	return &Registry{users: fact.Many[record]{Store: store, Row: fact.SignOuts}, lineage: lineage, enabled: enabled}
+// New returns the registry in a store.
+func New(store apitoken.Store, lineage func() apitoken.Lineage) *Registry {
+	return &Registry{users: fact.Many[record]{Store: store, Row: fact.SignOuts}, lineage: lineage}
 }
 
 // Stamp returns the stamp of a new session.
 func (r *Registry) Stamp(user string, expires time.Time) Stamp {
-	if r == nil || !r.enabled() {
+	if r == nil {
 		return ""
 	}
 	return Stamp(strings.Join([]string{expiry(expires), digest(user), digest(r.lineage()), rand.Text()}, "-"))
@@ -79,7 +78,7 @@ func (r *Registry) Stamp(user string, expires time.Time) Stamp {
 // Check returns why a session has ended, or nil. Older data may lack a sign-out, so a session ends with its lineage (L6).
 func (r *Registry) Check(s Stamp) error {
 	switch {
-	case r == nil, s == "" && !r.enabled():
+	case r == nil:
 		return nil
 	case s == "":
 		return ErrNoStamp
@@ -97,7 +96,7 @@ func (r *Registry) Check(s Stamp) error {
 
 // End commits the end of a session, and deletes the records whose sessions have all expired.
 func (r *Registry) End(ctx context.Context, s Stamp) error {
-	if goesOn := r != nil && s != "" && r.Check(s) == nil; !goesOn {
+	if goesOn := r != nil && r.Check(s) == nil; !goesOn {
 		return nil
 	}
 

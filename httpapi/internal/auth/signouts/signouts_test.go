@@ -15,7 +15,7 @@ import (
 )
 
 func newRegistry() *Registry {
-	return New(memory.New(memory.Options{}), func() apitoken.Lineage { return apitoken.Lineage{Cluster: "a"} }, func() bool { return true })
+	return New(memory.New(memory.Options{}), func() apitoken.Lineage { return apitoken.Lineage{Cluster: "a"} })
 }
 
 func TestAFullRecordEndsOnlyTheOldestSessionsOfItsUser(t *testing.T) {

@@ -187,8 +187,7 @@ export interface Job {
 
 /** What a request would cost. Package client documents the fields. */
 export interface Plan {
-  /** A conductor of 0.9.0 has none. */
-  as_of?: string;
+  as_of: string;
   in_use: number;
   lost: number;
   groups: PlanGroup[];

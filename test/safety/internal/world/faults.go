@@ -48,7 +48,7 @@ var parts = []part{
 	}},
 	{"Neutron", 60 * time.Second, switched, (*Machine).failNeutron},
 	{"switch", 60 * time.Second, switched, (*Machine).failSwitch},
-	{"BMC's queue", 90 * time.Second, func(m *Machine) bool { return m.world.cfg.HoldsCommands }, (*Machine).holdCommand},
+	{"BMC's queue", 90 * time.Second, always, (*Machine).holdCommand},
 }
 
 // Fail injects faults until ctx ends, and then repairs everything.

@@ -29,8 +29,6 @@ type Config struct {
 	Machines int
 	Host     string // the address at which the conductors reach this process
 	Log      *timeline.Log
-
-	HoldsCommands bool // BMCs carry out some power commands late, which needs cluster version 8
 }
 
 // World holds the simulators.

@@ -28,27 +28,20 @@ func CheckConfirmed(c *cobra.Command, s *config.Config) error {
 	if fresh || err != nil {
 		return nil //nolint:nilerr // a conductor does not start on a folder that it cannot read, and says why
 	}
-	return requireMarks(c, s, folderOf(s).Marks(), "the data folder "+s.String("data_dir"))
+	return requireMarks(c, s)
 }
 
-// Enter marks a member's new data folder, unless its peers announce that they hold settings back.
-func Enter(c *cobra.Command, s *config.Config, peers []uint8) error {
-	marks := datadir.AllMarks
-	for _, theirs := range peers {
-		marks &= datadir.Marks(theirs)
-	}
-	if err := requireMarks(c, s, marks, "another conductor of this cluster"); err != nil {
-		return err
-	}
-
+// Enter marks a member's new data folder.
+func Enter(s *config.Config) error {
 	if err := MarkFolder(s); err != nil {
 		return fmt.Errorf("the data folder: %w", err)
 	}
 	return nil
 }
 
-// requireMarks returns the refusal, unless the owner has all marks that the settings need, or these confirm themselves.
-func requireMarks(c *cobra.Command, s *config.Config, marks datadir.Marks, owner string) error {
+// requireMarks returns the refusal, unless the data folder has all marks that the settings need, or these confirm themselves.
+func requireMarks(c *cobra.Command, s *config.Config) error {
+	marks := folderOf(s).Marks()
 	if s.Bool("accept_config_files") {
 		marks |= datadir.AllFiles
 	}
@@ -56,7 +49,7 @@ func requireMarks(c *cobra.Command, s *config.Config, marks datadir.Marks, owner
 		return nil
 	}
 
-	refusal := owner + " has not confirmed the settings that releases before 0.7.0 ignored or misread. " +
+	refusal := "the data folder " + s.String("data_dir") + " has not confirmed the settings that releases before 0.7.0 ignored or misread. " +
 		"These may erase more disks or change the sign-in: review them as \"After an upgrade\" in docs/reference/config.md says, " +
 		"then start once with --accept-ironic-options or FERRITE_ACCEPT_IRONIC_OPTIONS=true"
 	setsAccept := func(o config.Origin) bool { return slices.Contains(o.Keys, acceptKey) }

@@ -54,22 +54,8 @@ func TestAnInterruptedFirstStartLeavesANewFolder(t *testing.T) {
 	require.NoError(t, f.confirmed())
 }
 
-func TestANewMemberAppliesNothingThatItsClusterHoldsBack(t *testing.T) {
-	const all, some = uint8(datadir.AllMarks), uint8(datadir.AllFiles)
-
-	for name, row := range map[string]struct {
-		peers  []uint8
-		args   []string
-		enters bool
-	}{
-		"the first founder": {nil, nil, true},
-		"nothing waits":     {[]uint8{all}, nil, true},
-		"a peer holds back": {[]uint8{some, all}, nil, false},
-		"confirmed":         {[]uint8{some, all}, []string{accept}, true},
-	} {
-		f := newSiteFolder(t, "[DEFAULT]\n")
-		err := Enter(f.command(row.args...), f.start(row.args...), row.peers)
-		assert.Equal(t, row.enters, err == nil, "%s: %v", name, err)
-		assert.Equal(t, row.enters, datadir.Folder(f.dir).Marks() == datadir.AllMarks, name)
-	}
+func TestANewMemberGetsAllMarks(t *testing.T) {
+	f := newSiteFolder(t, "[DEFAULT]\n")
+	require.NoError(t, Enter(f.start()))
+	assert.Equal(t, datadir.AllMarks, datadir.Folder(f.dir).Marks())
 }

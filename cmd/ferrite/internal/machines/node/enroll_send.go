@@ -20,7 +20,6 @@ import (
 	"ferrite/internal/sched/ctxtime"
 	"ferrite/node"
 	"ferrite/node/enroll"
-	"ferrite/node/enroll/intake"
 	"ferrite/node/inventory/wire"
 )
 
@@ -47,9 +46,6 @@ func (e *enrollment) bring(ctx context.Context, api *client.Client, m *enroll.Ma
 		}
 
 		if found.Awaits == "" {
-			if found.SerialCheck == "" { // a conductor of 0.9.0 gives only the facts
-				found = intake.JudgeSerial(a, found)
-			}
 			e.warnings.add(m.Name, found.Warnings)
 			if found.Error != "" {
 				return "", batch.NotSent(errors.New(e.rowOfSerial.Explain(found)))

@@ -118,7 +118,7 @@ func serve(c *cobra.Command, env *cmdutil.Env) (err error) {
 	re := &reloader{cmd: c, version: env.Version, log: log, level: level, started: s, current: s, policy: cfg.Keystone.PolicyFiles}
 	if cfg.Cluster != nil {
 		cfg.Cluster.Marks = uint8(datadir.AllMarks)
-		cfg.Cluster.Entering = func(peers []uint8) error { return settings.Enter(c, s, peers) }
+		cfg.Cluster.Entering = func() error { return settings.Enter(s) }
 	}
 	if s.Bool("allow_join") {
 		cfg.Cluster.Inherited = re.given

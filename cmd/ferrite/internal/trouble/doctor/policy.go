@@ -61,7 +61,7 @@ func comparePolicies(peers []client.PolicyPeer) []doctor.Finding {
 		return []doctor.Finding{areaSettings.OK(policyCheck, "no difference: %s", found)}
 	default:
 		return []doctor.Finding{areaSettings.Warn(policyCheck, "it differs between conductors: "+found, "the same verdict from every conductor",
-			"give each this release and the same policy files, and reload it; if 0.9.0 holds them back, restart it with --accept-ironic-options")}
+			"give each this release and the same policy files, and reload it")}
 	}
 }
 
