@@ -61,7 +61,7 @@ type Config struct {
 	// AuthBackOff is how long a BMC that refused the login is left alone, so that accounts are not locked.
 	AuthBackOff time.Duration
 	// AuthRest is how long readings leave a BMC alone that refused the login again after AuthBackOff: a third try could be the one
-	// that locks the account. Foreground calls may try after AuthBackOff.
+	// that locks the account. The conductor's own commands wait as long, and a user's request may try after AuthBackOff.
 	AuthRest time.Duration
 	// SlotBackOff is the back-off for a BMC without a free session slot; the actual wait is one to three times this.
 	SlotBackOff time.Duration

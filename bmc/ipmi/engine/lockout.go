@@ -58,12 +58,25 @@ func (sh *shard) insist(r *record, c *Call) {
 	r.heldTill, r.cause = 0, nil
 }
 
+// resting returns why a call that no user has asked for may not try a login that was refused too often (S28).
+func (sh *shard) resting(r *record, c *Call) error {
+	rests := r.sess == nil && r.restTill > sh.now && errors.Is(r.restCause, rmcp.ErrLogin)
+	if rests && c.By == nil {
+		return r.restCause
+	}
+	return nil
+}
+
 // later adds the retry time, and advice until then, to a refusal.
 func (sh *shard) later(r *record, err error) error {
 	if !mayLock(err) || errors.Is(err, bmc.ErrNewPassword) {
 		return err
 	}
-	at := time.Now().Add(time.Duration(r.heldTill - sh.now)).UTC().Add(time.Second)
+	till := r.heldTill
+	if till <= sh.now {
+		till = r.restTill
+	}
+	at := time.Now().Add(time.Duration(till - sh.now)).UTC().Add(time.Second)
 	return fmt.Errorf("%w. It is tried again from %s on, and at once when somebody gives a power command or changes the node's login", err, at.Format(time.TimeOnly+"Z"))
 }
 

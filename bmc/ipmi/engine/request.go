@@ -4,6 +4,7 @@
 package engine
 
 import (
+	"cmp"
 	"errors"
 	"time"
 
@@ -45,7 +46,7 @@ func (sh *shard) request(q *request) {
 			sh.insist(r, q.call)
 		}
 		sh.attend(q.call)
-		if err := sh.refusal(r); err != nil {
+		if err := cmp.Or(sh.refusal(r), sh.resting(r, q.call)); err != nil {
 			held := r.failedWith(sh.later(r, err))
 			held.unasked = !answered
 			q.call.end(held)
