@@ -105,6 +105,8 @@ type pending struct {
 	stamp permit.Stamp     // read before proposing (S9)
 	thing inventory.Change // what it does to something that belongs to the node; nil = it is about the node
 
+	refusal error // answers the request although d is committed; nil = the request is accepted
+
 	parts []inventory.NewPart // that are created with the node
 
 	tx   persistence.Tx   // the entry that was proposed last
@@ -292,7 +294,8 @@ func (a *nodeActor) request(c actor.Context, q *call) {
 		a.thing(c, q, m)
 		return
 	}
-	if a.requests.reading != nil && !node.HandlingOf(q.msg).Free {
+	_, switches := q.msg.(node.SetPower) // S29
+	if a.requests.reading != nil && !switches && !node.HandlingOf(q.msg).Free {
 		a.wait(c, q, node.Decision{}, a.busyReading())
 		return
 	}
@@ -318,6 +321,10 @@ func (a *nodeActor) request(c actor.Context, q *call) {
 	}
 	if isLocked(err) || a.cleansUpFor(c, q, err) {
 		a.wait(c, q, d, err)
+		return
+	}
+	if err != nil && d.Node != nil {
+		a.submit(c, &pending{d: d, c: q, refusal: err})
 		return
 	}
 	if err != nil {

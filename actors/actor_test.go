@@ -40,6 +40,7 @@ type machine struct {
 	readErr  error
 	sendErr  error
 	gate     chan struct{}                // nil = open; SetPower waits for it before it checks its permit
+	slowRead time.Duration                // how long reading the boot device takes
 	refuse   int                          // SetPower answers ErrPermit that many times
 	deaf     bool                         // accepts commands, does nothing
 	entered  int                          // commands that came to the gate
@@ -114,6 +115,9 @@ func (m *machine) SetPower(ctx context.Context, n *node.Node, a bmc.Action, p bm
 }
 
 func (m *machine) BootDevice(context.Context, *node.Node) (bmc.BootDevice, error) {
+	var wait time.Duration
+	m.set(func() { wait = m.slowRead })
+	time.Sleep(wait)
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	return bmc.BootDevice{Device: m.boot, Known: m.boot != ""}, m.readErr

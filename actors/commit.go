@@ -42,8 +42,8 @@ func (a *nodeActor) submit(c actor.Context, p *pending) {
 	a.recordHardware(&tx, p)
 	a.recordTimeline(&tx, p)
 	a.recordErasure(&tx, p)
-	redeem(&tx, p.c)
-	if p.c != nil {
+	if p.c != nil && p.refusal == nil {
+		redeem(&tx, p.c)
 		persistence.AddReceipt(&tx, p.c.meta.Receipt)
 	}
 	tx.Reserve = !p.bringsData()
@@ -236,7 +236,7 @@ func (a *nodeActor) settle(p *pending) {
 		if v, ok := value.(*node.Node); ok && v.UUID == a.uuid {
 			value = a.n
 		}
-		p.c.answer(value, nil)
+		p.c.answer(value, p.refusal)
 	}
 	result := any(a.cutShort())
 	if p.o != nil {

@@ -27,9 +27,9 @@ func (f *Fleet) endWait(n *node.Node) {
 	}
 }
 
-// powerChange is an effect DrivePower that is under way.
-type powerChange struct {
-	op     *operation.Op
+// replaceable is an effect under way that another operation may end: a power change or a reading.
+type replaceable struct {
+	change *operation.Op // nil for a reading
 	cancel context.CancelFunc
 }
 
@@ -38,19 +38,26 @@ func (f *Fleet) onlyPressed(n *node.Node) bool {
 	if n.Intent == nil {
 		return false
 	}
-	change, ok := f.switching.Load(n.Intent.ID)
-	return ok && change.(powerChange).op.OnlyPressed()
+	stored, _ := f.switching.Load(n.Intent.ID)
+	effect, _ := stored.(replaceable)
+	return effect.change != nil && effect.change.OnlyPressed()
 }
 
 // beginPowerChange returns what performs such an effect, until end is called. It stops reading the machine when another operation has
 // replaced its own.
 func (f *Fleet) beginPowerChange(n *node.Node, e *node.Effect) (_ *operation.Op, end func()) {
 	f.observe(n, e)
-	ctx, cancel := context.WithCancel(f.ctx)
-	op := f.operate(n, *e).Until(ctx)
-	f.switching.Store(e.Op, powerChange{op, cancel})
-	return op, func() {
-		f.switching.Delete(e.Op)
+	op := f.operate(n, *e)
+	ctx, end := f.untilReplaced(f.ctx, e.Op, op)
+	return op.Until(ctx), end
+}
+
+// untilReplaced returns a context that also ends when another operation takes the place of one, until end is called.
+func (f *Fleet) untilReplaced(ctx context.Context, id string, change *operation.Op) (_ context.Context, end func()) {
+	ctx, cancel := context.WithCancel(ctx)
+	f.switching.Store(id, replaceable{change, cancel})
+	return ctx, func() {
+		f.switching.Delete(id)
 		cancel()
 	}
 }
@@ -61,19 +68,15 @@ func (f *Fleet) endReplaced(old, next *node.Node) {
 		return
 	}
 	goesOn := next.Intent != nil && next.Intent.ID == old.Intent.ID
-	if change, ok := f.switching.Load(old.Intent.ID); ok && !goesOn {
-		change.(powerChange).cancel()
+	if effect, ok := f.switching.Load(old.Intent.ID); ok && !goesOn {
+		effect.(replaceable).cancel()
 	}
 }
 
 // tendStartup ends a power action's extra wait, for a slow start or for a late command, when a request overrules it. A flow keeps its time.
 func (a *nodeActor) tendStartup() {
 	switches := a.n != nil && a.n.Intent != nil && a.n.Intent.IsPowerAction()
-	if !switches {
-		return
-	}
-	startsKeptOff := a.n.KeptOff != nil && a.n.TargetPowerState == node.PowerOn
-	if startsKeptOff || slices.ContainsFunc(a.requests.parked, a.overrules) {
+	if switches && slices.ContainsFunc(a.requests.parked, a.overrules) {
 		a.f.endWait(a.n)
 	}
 }

@@ -66,6 +66,6 @@ func (f *Fleet) withKeptOff(n *node.Node) *node.Node {
 		return n
 	}
 	n = n.Clone()
-	n.KeptOff = now.KeptOff
+	n.KeptOff, n.StoredHolds = now.KeptOff, now.StoredHolds
 	return n
 }

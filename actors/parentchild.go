@@ -53,7 +53,7 @@ func forAll(uuids []string, work func(uuid string) error) []error {
 func (f *Fleet) checkOther(uuid string, want node.PowerState, asker *node.Node) error {
 	n, found := f.cfg.Store.Node(uuid)
 	switch {
-	case !found || rests(n, want) || switchingTo(n, want):
+	case !found || rests(n, want, asker) || switchingTo(n, want):
 		return nil
 	case want == node.PowerOn: // there is only one parent
 		return nil
@@ -93,7 +93,7 @@ func (f *Fleet) switchOther(uuid string, want node.PowerState, asker *node.Node)
 	for asked := false; ; {
 		n, ok := f.cfg.Store.Node(uuid)
 		switch {
-		case !ok || rests(n, want):
+		case !ok || rests(n, want, asker):
 			return nil
 		case asked && n.Intent == nil:
 			return fmt.Errorf("it is %q: %s", n.PowerState, n.LastError)
@@ -120,10 +120,12 @@ func (f *Fleet) switchOther(uuid string, want node.PowerState, asker *node.Node)
 }
 
 // rests reports whether a node needs no request to be in a power state. One that has stayed off after a power failure is asked all the
-// same, so that it forgets that it was running: starting it later would start its parent too (P11).
-func rests(n *node.Node, want node.PowerState) bool {
+// same, so that it forgets that it was running: starting it later would start its parent too (P11). That is no harm if the parent is only
+// kept off, and returns as well (P15).
+func rests(n *node.Node, want node.PowerState, asker *node.Node) bool {
 	settled := n.Intent == nil || waitsForChildren(n)
-	return n.PowerState == want && settled && n.WantedPower != node.PowerOn
+	mustForget := want == node.PowerOff && n.WantedPower == node.PowerOn && !asker.ReturnsAfterStop()
+	return n.PowerState == want && settled && !mustForget
 }
 
 // switchingTo reports whether a node is on its way to a power state.

@@ -185,6 +185,23 @@ func TestEveryWaitForTheLockEndsIn409(t *testing.T) { // S8
 	})
 }
 
+func TestAPowerRequestPassesTheReadingOfTheBootDevice(t *testing.T) { // S29
+	bubble.Test(t, func(t *testing.T) {
+		w := newWorld(t, nil)
+		id := w.create(nil)
+		w.m.set(func() { w.m.slowRead = time.Minute })
+		go func() { _, _ = w.do(id, node.GetBootDevice{}) }()
+		time.Sleep(time.Second)
+
+		w.must(id, node.SetPower{Target: node.PowerOn})
+		time.Sleep(time.Second)
+		if w.m.sent() == "[]" {
+			t.Error("the command waits for the reading")
+		}
+		time.Sleep(time.Minute)
+	})
+}
+
 func TestRefusedCreatesLeaveNoActor(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
 		w := newWorld(t, nil)

@@ -64,6 +64,11 @@ func (f *Fleet) runStep(n *node.Node, e node.Effect) (node.Done, bool) {
 		return node.Done{Err: fmt.Sprintf("node does not support this step: %s.%s", e.Step.Interface, e.Step.Step), Cause: node.Unsupported}, true
 	}
 	ctx := f.serving(n.UUID)
+	if n.Intent.AwaitsReading() { // an emergency stop ends it (P15)
+		var end func()
+		ctx, end = f.untilReplaced(ctx, e.Op, nil)
+		defer end()
+	}
 	if n.Intent.ChangesVIF() {
 		if err := f.checkVIFFree(n, e.Step); err != nil {
 			return node.Done{Err: err.Error(), Cause: node.Invalid}, true

@@ -35,18 +35,20 @@ type Obstacle struct {
 	// state allows. It is empty in a plan.
 	Stops []StoppedRequest `json:"stops,omitempty"`
 
-	// Causes has those of the node's own obstacle "maintenance", the oldest one first. It is empty in a plan.
+	// Causes has those of the node's own obstacles "maintenance" and "kept_off", the oldest one first. It is empty in a plan.
 	Causes []MaintenanceCause `json:"causes,omitempty"`
 }
 
-// MaintenanceCause is one of the things that keep a node in maintenance.
+// MaintenanceCause is one of the things that keep a node in maintenance, or its machine off.
 type MaintenanceCause struct {
 	// Kind is "batch" for a reason that was added, and "operator" for that of Ironic's request. A conductor sets "power_failure",
-	// "failed_step", "guard" and "may_be_in_use".
+	// "failed_step", "guard" and "may_be_in_use". Those of "kept_off" have the kind "stop".
 	Kind   string `json:"kind"`
 	Title  string `json:"title"`            // the kind, for people
 	Author string `json:"author,omitempty"` // the user who has added it; "" = it is not known, or the caller may not read the timeline
 	Reason string `json:"reason"`           // "" = it has none, or the caller may not read it
+
+	Since time.Time `json:"since,omitzero"` // of a stop; zero for any other
 }
 
 // StoppedRequest names a request as a JobRequest does.

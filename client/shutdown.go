@@ -44,9 +44,14 @@ func (c *Client) ShutDown(ctx context.Context, ident string, s Shutdown) error {
 }
 
 // RestorePower lets a machine that is kept off be started again, and starts it if it ran. If it skips one that ran, because of
-// maintenance or interrupted work, the node's last_error says so.
+// maintenance or interrupted work, the node's last_error says so. It is refused if the machine is kept off for different reasons.
 func (c *Client) RestorePower(ctx context.Context, ident string) error {
 	return c.requestPower(ctx, ident, map[string]any{"target": PowerRestore})
+}
+
+// EndStop is RestorePower for one reason. The machine stays kept off if it has another.
+func (c *Client) EndStop(ctx context.Context, ident, reason string) error {
+	return c.requestPower(ctx, ident, map[string]any{"target": PowerRestore, "reason": reason})
 }
 
 func (c *Client) requestPower(ctx context.Context, ident string, body map[string]any) error {

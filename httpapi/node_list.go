@@ -29,7 +29,7 @@ var filters = map[string]filter{
 	"chassis_uuid":         {1, chassisFilter},
 	"instance_uuid":        {1, uuidFilter("instance_uuid", func(n *node.Node) string { return n.InstanceUUID })},
 	"associated":           {1, boolFilter("associated", func(n *node.Node) bool { return n.InstanceUUID != "" })},
-	"maintenance":          {1, boolFilter("maintenance", func(n *node.Node) bool { return n.Maintenance })},
+	"maintenance":          {1, boolFilter("maintenance", (*node.Node).ShownMaintenance)},
 	"provision_state":      {9, stateFilter},
 	"driver":               {16, textFilter(func(n *node.Node) string { return n.Driver })},
 	"resource_class":       {21, textFilter(func(n *node.Node) string { return n.ResourceClass })},

@@ -53,7 +53,7 @@ func clearMaintenance(r *request) error {
 
 // endReason is POST /v1/x/nodes/{node}/maintenance/end.
 func endReason(r *request) error {
-	args, err := r.arguments("reason", "kind", ops.EvenIfInUseArg)
+	args, err := r.arguments("reason", "kind", ops.AuthorArg, ops.EvenIfInUseArg)
 	if err != nil {
 		return err
 	}
@@ -75,6 +75,7 @@ func endReason(r *request) error {
 	} else {
 		m.Only = n.ReasonNamed(reason)
 	}
+	m.Only.Author = node.Text(args[ops.AuthorArg])
 
 	endsNothing := args["kind"] == nil && len(n.HoldsAfter(m)) == len(n.Holds())
 	if endsNothing {

@@ -30,7 +30,7 @@ func managementRoutes() []route {
 		doc: openapi.Accepted("Clear maintenance mode", nil),
 	}, {
 		method: post, path: "/x/nodes/{node}/maintenance/end", rule: policy.Must("node:clear_maintenance"), handle: endReason, rank: node.RankCommand,
-		doc: openapi.Accepted("End one reason for maintenance, and keep the others", openapi.Object("reason!", "string", "kind", "string", ops.EvenIfInUseArg, "bool")),
+		doc: openapi.Accepted("End one reason for maintenance, and keep the others", openapi.Object("reason!", "string", "kind", "string", ops.AuthorArg, "string", ops.EvenIfInUseArg, "bool")),
 	}, {
 		method: get, path: "/nodes/{node}/management/boot_device", rule: policy.Must("node:get_boot_device"), handle: strict(withNode(showBootDevice)), asks: true,
 		doc: openapi.OK("Read the boot device", openapi.Object("boot_device!", "string or null", "persistent!", "bool or null")),

@@ -27,7 +27,7 @@ func stateRoutes() []route {
 	}, {
 		method: put, path: "/nodes/{node}/states/power", rule: policy.Must("node:set_power_state"), handle: setPower, asks: true, rank: node.RankCommand,
 		doc: openapi.Accepted("Change the power state", openapi.Object("target!", openapi.Enum(ops.AllPowerTargets...), "timeout", "int",
-			ops.BrokenUpdateArg, "bool", ops.KeepOffArg, "string", ops.ForceAfterArg, "int")),
+			ops.BrokenUpdateArg, "bool", ops.KeepOffArg, "string", ops.ForceAfterArg, "int", ops.ReasonArg, "string")),
 
 		keyed: true,
 	}, {

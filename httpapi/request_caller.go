@@ -19,7 +19,7 @@ func (s *Server) newSite() *ops.Site {
 		Commands: c.Commands, Store: c.Store, Replica: s.replica, Hardware: c.Hardware, Members: c.Members, Preflight: c.Preflight,
 		Images: namedimages.Catalog{Store: c.Store}, Quota: s.quota, Lookups: c.Lookups, Drift: c.Baselines, Audit: c.Audit,
 		Obstacles: s.obstacleViewer, AutoCleans: c.AutoCleans, URLHosts: c.Guards.URLHosts, OwnAddresses: c.Guards.OwnAddresses,
-		CommandWait: c.CommandWait, FailFlows: c.FailFlows, NameRequesters: c.NameRequesters, Versions: c.Versions,
+		CommandWait: c.CommandWait, FailFlows: c.FailFlows, NameRequesters: c.NameRequesters, Keystone: c.Tokens != nil, Versions: c.Versions,
 	}
 }
 

@@ -45,9 +45,9 @@ func newJobSchema() openapi.Schema {
 		return openapi.Titled(title, openapi.Object(append(members, jobOptionMembers()...)...))
 	}
 
-	power := openapi.Object("timeout", "int", ops.BrokenUpdateArg, "bool", ops.KeepOffArg, "string", ops.ForceAfterArg, "int")
+	power := openapi.Object("timeout", "int", ops.BrokenUpdateArg, "bool", ops.KeepOffArg, "string", ops.ForceAfterArg, "int", ops.ReasonArg, "string")
 	provision := openapi.Object(append(provisionMembers(), jobs.DeploymentArg, deploymentSchema())...)
-	maintenance := openapi.Object("reason", "string", ops.EvenIfInUseArg, "bool", ops.RestoreHoldArg, "bool")
+	maintenance := openapi.Object("reason", "string", ops.AuthorArg, "string", ops.EvenIfInUseArg, "bool", ops.RestoreHoldArg, "bool")
 	baseline := openapi.Object("digest", "string", "disable_ramdisk", "bool", jobs.MixedModelsOption, "bool")
 	firmware := openapi.Object(
 		"component!", "string", "url!", "string", "checksum", "string", "source", openapi.Enum("http", "local", "upload"),

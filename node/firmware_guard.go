@@ -99,6 +99,9 @@ func (t BMCTask) Warning(n *Node) string {
 	switch {
 	case t.Staged && t.AsksRestart:
 		return fmt.Sprintf(`The BMC of node %s keeps %s until it restarts. Run "ferrite node bmc-reset warm %s", or cancel it on the BMC: the guard ends with it. %s.`, n.UUID, t, n.UUID, release)
+	case t.Staged && n.PowerState == PowerOff:
+		return fmt.Sprintf(`The BMC of node %s keeps %s for the next boot. Run "ferrite node power on %[1]s" to have it done, or cancel it on the BMC: `+
+			"the guard ends with it. %[3]s.", n.UUID, t, release)
 	case t.Staged:
 		return fmt.Sprintf("The BMC of node %s keeps %s for the next boot. Reboot the machine to have it done, or cancel it on the BMC: the guard ends with it. %s.", n.UUID, t, release)
 	case t.Untraced():

@@ -25,17 +25,13 @@ func (n *Node) RefusesInBatch(m Msg) error {
 
 // RefusesEnd returns the refusal of a request that would end the hold "may be in use" without saying so.
 func (n *Node) RefusesEnd(m Msg) error {
-	switch m := m.(type) {
-	case SetMaintenance:
-		return n.refusesEnd(m, m.Only)
-	case UpdateNode:
-		return n.refusesEnd(m, m.Only)
-	default:
-		return nil
+	if only, ends := MaintenanceEnd(m); ends {
+		return n.refusesEnd(m, only)
 	}
+	return nil
 }
 
-// LeftOffText says why a reboot of several nodes has not started a machine.
+// LeftOffText says why a reboot of several nodes, or by a project, has not started a machine.
 const LeftOffText = "The machine is off and in maintenance, so a reboot of several nodes leaves it alone. To start it, request a power-on."
 
 // SparesRepair reports whether the open reboot must leave its machine off if it finds it so. The record cannot tell beforehand, because
@@ -51,17 +47,17 @@ func (n *Node) refusesReboot(m SetPower) error {
 
 func (n *Node) refusesReason(m SetMaintenance) error {
 	given := slices.DeleteFunc(n.Holds(), func(h Hold) bool { return !byPerson(h) })
-	repeats := len(withBatch(slices.Clone(given), Hold{Reason: m.Reason})) == len(given)
+	repeats := slices.ContainsFunc(given, func(h Hold) bool { return h.Author == m.Author && sameReason(h.Reason, m.Reason) })
 	if repeats || len(given) < maxReasons {
 		return nil
 	}
 
-	quoted := make([]string, len(given))
+	texts := make([]string, len(given))
 	for i, h := range given {
-		quoted[i] = fmt.Sprintf("%q", storedReason(h.Reason))
+		texts[i] = fmt.Sprintf("%q", storedReason(h.Reason))
 	}
 	return Refuse(m.MsgName(), n, Conflict, `The node already has %d reasons for its maintenance, and takes no more. `+
-		`End one with "ferrite node maintenance off NODE --reason TEXT". They are: %s.`, len(given), strings.Join(quoted, ", "))
+		`End one with "ferrite node maintenance off NODE --reason TEXT". They are: %s.`, len(given), strings.Join(texts, ", "))
 }
 
 // refusesEnd spares an active node: its record shows the use, as after an adoption, so nobody can take its machine for a free one.
@@ -87,14 +83,21 @@ func (n *Node) refusesEnd(m Msg, only *Reasons) error {
 		WithCode(errcode.MayBeInUse)
 }
 
-// EndsHoldsUnchecked reports whether a request ends a maintenance, and does not say that the machine has been checked.
-func EndsHoldsUnchecked(m Msg) bool {
+// MaintenanceEnd reports whether a request ends a maintenance, and which of its holds; nil = all.
+func MaintenanceEnd(m Msg) (only *Reasons, ends bool) {
 	switch m := m.(type) {
 	case SetMaintenance:
-		return !m.On && !m.EvenIfInUse
+		return m.Only, !m.On
 	case UpdateNode:
-		return slices.Contains(m.Changed, "maintenance") && !m.Want.Maintenance
+		return m.Only, slices.Contains(m.Changed, "maintenance") && !m.Want.Maintenance
 	default:
-		return false
+		return nil, false
 	}
+}
+
+// EndsHoldsUnchecked reports whether a request ends a maintenance, and does not say that the machine has been checked.
+func EndsHoldsUnchecked(m Msg) bool {
+	_, ends := MaintenanceEnd(m)
+	request, _ := m.(SetMaintenance)
+	return ends && !request.EvenIfInUse
 }

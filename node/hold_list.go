@@ -7,17 +7,18 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"time"
 
 	"ferrite/internal/text/redact"
 )
 
-// A node is in maintenance for as long as it has a hold (G3). Only this file writes Maintenance, MaintenanceReason, Fault and
-// Suspect, which follow from the holds.
+// A node has one list of holds (G3). It is kept off while it has a stop, and in maintenance while it has any other hold. Only this file
+// writes Maintenance, MaintenanceReason, Fault and Suspect, which follow from those.
 
-// HoldKind says who or what keeps a node in maintenance. The words are stored.
+// HoldKind says who or what holds a node. The words are stored.
 type HoldKind string
 
-// The kinds of holds. A node has at most one of each, except of HoldBatch, and beside that of a restore.
+// The kinds of holds. A node has at most one of each, except of HoldBatch and HoldStop, and beside that of a restore.
 const (
 	HoldOperator HoldKind = "operator"      // Ironic's request for this node alone
 	HoldBatch    HoldKind = "batch"         // Ferrite's command, or a job
@@ -25,29 +26,32 @@ const (
 	HoldStep     HoldKind = "failed_step"   // a step has left the machine in an unknown state
 	HoldGuard    HoldKind = "guard"         // S17: the BMC has unfinished work
 	HoldSuspect  HoldKind = "may_be_in_use" // L6: the machine may be in use against its record
+	HoldStop     HoldKind = "stop"          // P15: an emergency stop; these come last in the list
 )
 
 // Bounds of what a record keeps beside maintenance_reason.
 const (
-	maxReasons    = 16  // that people have given
+	maxReasons    = 16  // that people have given, for maintenance and again for stops
 	maxHoldReason = 500 // characters
 )
 
-// Hold is one cause of a maintenance.
+// Hold is one cause of a maintenance, or of an emergency stop.
 type Hold struct {
-	Kind   HoldKind
-	Reason string `json:",omitzero"`
-	Fault  string `json:",omitzero"` // the node's fault while this is its first hold
-	Author string `json:",omitzero"` // the user who has set that of a batch, or restoreAuthor; "" = not known
+	Kind    HoldKind
+	Reason  string    `json:",omitzero"`
+	Fault   string    `json:",omitzero"` // the node's fault while this is its first hold
+	Author  string    `json:",omitzero"` // the user who has set it, or restoreAuthor; "" = not known
+	Project string    `json:",omitzero"` // Meta.Project of that user; from cluster version 9 on
+	Since   time.Time `json:",omitzero"` // of a stop: when it was last asked for
 }
 
-// Holds returns a copy of the node's holds, the oldest one first, and that of a restore last.
+// Holds returns a copy of the holds of the node's maintenance, the oldest one first, and that of a restore last.
 func (n *Node) Holds() []Hold {
 	if !n.Maintenance {
 		return nil
 	}
 
-	stored := n.StoredHolds
+	stored := n.StoredHolds[:n.firstStop()]
 	fits := len(stored) > 0 && stored[0].Fault == n.Fault
 	if !fits || n.Suspect != (indexOfHold(stored, HoldSuspect) >= 0) {
 		return n.oldHolds()
@@ -122,10 +126,10 @@ func (n *Node) KeepOnlyHolds(kept []Hold) { n.setHolds(kept) }
 // SettleHolds gives holds to a record that has only Ironic's fields: an old one, a new one, or one whose flag a PATCH has set.
 func (n *Node) SettleHolds() {
 	if n.Maintenance {
-		n.StoredHolds = storedHolds(n.Holds())
+		n.StoredHolds = slices.Concat(storedHolds(n.Holds()), n.Stops())
 		return
 	}
-	n.StoredHolds = nil
+	n.StoredHolds = n.Stops()
 	n.Suspect = false
 }
 
@@ -138,11 +142,10 @@ func (n *Node) setHolds(holds []Hold) {
 	n.MaintenanceReason = shownReason(holds)
 	n.Suspect = indexOfHold(holds, HoldSuspect) >= 0
 	n.Fault = ""
-	n.StoredHolds = nil
 	if n.Maintenance {
 		n.Fault = holds[0].Fault
-		n.StoredHolds = storedHolds(holds)
 	}
+	n.StoredHolds = slices.Concat(storedHolds(holds), n.Stops())
 }
 
 func byPerson(h Hold) bool { return h.Kind == HoldOperator || h.Kind == HoldBatch }
@@ -155,13 +158,19 @@ func withOperator(holds []Hold, h Hold) []Hold {
 	return slices.Insert(slices.DeleteFunc(holds, byPerson), at, h)
 }
 
+// repeats reports whether one person has given the same reason twice. Those of two people are two causes.
+func (h Hold) repeats(other Hold) bool {
+	samePerson := h.Author == other.Author && h.Project == other.Project
+	return h.Kind == other.Kind && samePerson && sameReason(h.Reason, other.Reason)
+}
+
 // withBatch adds nothing for a repeated request.
 func withBatch(holds []Hold, h Hold) []Hold {
-	at := slices.IndexFunc(holds, func(other Hold) bool { return other.Kind == HoldBatch && sameReason(other.Reason, h.Reason) })
+	at := slices.IndexFunc(holds, h.repeats)
 	switch {
 	case at < 0:
 		return append(holds, h)
-	case h.Author != "" && holds[at].Author == h.Author:
+	case h.Author != "":
 		return asLatest(holds, at)
 	default:
 		return holds

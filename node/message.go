@@ -38,6 +38,9 @@ type Meta struct {
 
 	Requester Requester `json:",omitzero"`
 
+	// Project is that of a caller who is no operator and does not come from Keystone, where Ironic's rules apply (G3).
+	Project string `json:",omitzero"`
+
 	If Precondition `json:",omitzero"` // must hold when the request is carried out
 
 	Ticket Ticket `json:",omitzero"` // makes a request of a bulk job take effect at most once (J1); zero = none

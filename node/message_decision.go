@@ -11,7 +11,7 @@ import (
 
 // Decision is what Step decided: commit first (Node, History, Notices in one entry), then run the effects.
 type Decision struct {
-	Node     *Node // the record to write; nil = nothing to write
+	Node     *Node // the record to write, even with a refusal (P15); nil = nothing to write
 	Delete   bool  // remove the node and its dependent records
 	Create   bool  // the record must not exist yet
 	History  []Entry

@@ -145,3 +145,8 @@ func (p *Policy) CleanOverrides() (steps []StepSpec) {
 	}
 	return steps
 }
+
+// HasVersion reports whether the cluster may store what a version has brought.
+func (f *Facts) HasVersion(version int) bool {
+	return f.ClusterVersion == 0 || f.ClusterVersion >= version
+}

@@ -62,11 +62,13 @@ func Recovering(n *Node) bool {
 	return n.Maintenance && n.Fault == FaultPower && n.ProvisionState != Enroll && n.TargetPowerState == "" && n.Intent == nil
 }
 
-// StayedOff reports whether a machine in use ran before a power failure, and has been off since its BMC came back (P11).
+// StayedOff reports whether a machine ran before a power failure (P11) or an emergency stop (P15), and is still off although that is over.
 // One that keeps switching itself off is not among them, because they are all started at once (P14).
 func (n *Node) StayedOff() bool {
-	waits := n.WantedPower == PowerOn && n.PowerState == PowerOff && !n.Maintenance
-	return waits && !n.SelfOffs().LeftOff()
+	isOver := n.KeptOff == nil && n.Fault != FaultPower
+	restoring := n.Intent != nil && n.Intent.Restores
+	waits := n.WantedPower == PowerOn && n.PowerState == PowerOff
+	return waits && isOver && !restoring && !n.SelfOffs().LeftOff()
 }
 
 // MeantOff reports whether a machine is recorded as off, is being switched off, or has had a power-off whose outcome is unknown.

@@ -25,22 +25,24 @@ const (
 	OffDone   OffStage = "done"   // the machine was seen off
 )
 
-// KeptOff is the record of a machine that nothing may start.
+// KeptOff says how far the stops of a node have come. Their reasons are among its holds, and WantedPower says whether the machine ran.
 type KeptOff struct {
-	Reason   string
-	By       string    `json:",omitzero"` // user name; "" = anonymous
-	Request  string    `json:",omitzero"` // id of the request, which its power-offs carry
-	Asked    time.Time `json:",omitzero"` // when that request came; a repeated stop counts as a new one
+	Request  string `json:",omitzero"` // id of the last request, until a power-off has carried it: only that try is its user's (S28)
 	Stage    OffStage
 	WaitsFor string `json:",omitzero"` // OffWaits: why, in sentences
 
 	Grace        time.Duration `json:",omitzero"` // for the system to shut down; 0 = it gets none, or has had it
 	BreaksUpdate bool          `json:",omitzero"` // see SetPower; it ends when the machine is off
 
-	Ran         bool `json:",omitzero"` // so its restore starts it
-	RanIsFinal  bool `json:",omitzero"` // otherwise the BMC's first answer corrects it
+	RanIsFinal  bool `json:",omitzero"` // otherwise the BMC's first answer corrects WantedPower
 	Interrupted bool `json:",omitzero"` // a flow has failed since the request
 	Outdated    bool `json:",omitzero"` // L6: a later copy of the data may have restored the machine, so it is not cut
+
+	// The stored form below cluster version 9; see StopsToSlot. They are empty in a record that has been read.
+	SlotReason string    `json:"Reason,omitzero"`
+	SlotBy     string    `json:"By,omitzero"`
+	SlotAsked  time.Time `json:"Asked,omitzero"`
+	SlotRan    bool      `json:"Ran,omitzero"`
 }
 
 // Pending reports whether the node's owner has yet to switch the machine off. k may be nil.
@@ -54,9 +56,10 @@ type (
 		ForceAfter   time.Duration // with Soft; 0 = soft_power_off_timeout
 		BreaksUpdate bool          // see SetPower
 	}
-	// RestorePower ends that, and starts the machine if it ran. The reply (nil) comes once that is committed.
+	// RestorePower ends a stop. With the last one, it starts the machine if that was meant to run. The reply (nil) comes once that is committed.
 	RestorePower struct {
-		Asked time.Time `json:",omitzero"` // when its job was created, which must not end a later stop; zero = now
+		Reason string    `json:",omitzero"` // of the stops that end; "" = the node's only one
+		Asked  time.Time `json:",omitzero"` // when its job was created, which must not end a later stop; zero = now
 	}
 	// RepeatOff is an owner's message to itself while KeptOff is pending.
 	RepeatOff struct{}
@@ -73,35 +76,19 @@ func (m KeepOff) Handling() Handling {
 }
 func (RestorePower) Handling() Handling { return told("power", "target", string(PowerRestore)) }
 
-// waysToRepeat are by the state in which an interrupted flow has left its node.
-var waysToRepeat = map[State]string{
-	DeployFailed:   `Repeat the deployment or rebuild, such as with "ferrite node deploy NODE --reinstall" and its former arguments.`,
-	CleanFailed:    `Run "ferrite node provision manage NODE", and then "ferrite node provision provide NODE" or the manual cleaning.`,
-	InspectFailed:  `Repeat it with "ferrite node provision inspect NODE".`,
-	RescueFailed:   `Repeat the rescue, or end it with "ferrite node provision unrescue NODE".`,
-	UnrescueFailed: `Repeat it with "ferrite node provision unrescue NODE".`,
-	ServiceFailed:  `Repeat the service or update, or run "ferrite node provision abort NODE" and "ferrite node power on NODE".`,
-	ErrorState:     `Repeat it with "ferrite node undeploy NODE".`,
+// InterruptedByStop reports whether a stop has failed the node's flow, and nobody has repeated that or switched the machine since.
+func (n *Node) InterruptedByStop() bool {
+	failed := n.ProvisionState.Row().Failure || n.ProvisionState == ErrorState
+	_, noted := n.ErrorAfter(NoteLeftOff)
+	return failed && (noted || n.KeptOff != nil && n.KeptOff.Interrupted)
 }
 
-// AfterRestore reports whether RestorePower starts a machine that is kept off. skipped says why it leaves one off that ran or was
-// at work, and what to do; NODE stands for the node.
-func (n *Node) AfterRestore() (starts bool, skipped string) {
-	k, way := n.KeptOff, waysToRepeat[n.ProvisionState]
-	stillRuns := k.Stage == OffWaits && n.PowerState == PowerOn
-	switch {
-	case k.Interrupted && way != "" && n.Maintenance:
-		return false, "The machine is not started, because its work was interrupted. " +
-			`First end its maintenance, as "ferrite node show NODE" says. ` + way
-	case k.Interrupted && way != "":
-		return false, "The machine is not started, because its work was interrupted. " + way
-	case !k.Ran, stillRuns, n.WorksOnMachine():
-		return false, ""
-	case n.SelfOffs().LeftOff():
-		return false, `The machine is not started, because it kept switching itself off. Check its cooling, and run "ferrite node power on NODE".`
-	case n.Maintenance:
-		return false, `The machine ran, but is not started, because its node is in maintenance. To start it, run "ferrite node power on NODE".`
-	default:
-		return true, ""
-	}
+// ReturnsAfterStop reports whether a machine is kept off, and meant to run afterwards. n may be nil.
+func (n *Node) ReturnsAfterStop() bool {
+	return n != nil && n.KeptOff != nil && n.WantedPower == PowerOn
+}
+
+// AwaitsReading reports whether the present phase of a flow only reads its BMC, so that a stop loses nothing by ending it. i may be nil.
+func (i *Intent) AwaitsReading() bool {
+	return i != nil && (i.Verb == VerbVerify || i.Verb == VerbInspect && !i.Agent)
 }

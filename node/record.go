@@ -115,8 +115,8 @@ type Node struct {
 	ErrorNote ErrorNote `json:",omitzero"`  // of LastError; beside the flags, it takes no further memory
 	Marks     []Mark    `json:",omitempty"` // since when its protections hold
 
-	// WantedPower is the power that a machine in use should have, while PowerState does not show it (P11). On: it ran when the power
-	// sync gave up on it. Off: a power-off has ended without success. "" = neither.
+	// WantedPower is the power that a machine should have, while the power sync does not see to that (P11, P15). On: it ran until an
+	// emergency stop, or is in use and ran when the sync gave up on it. Off: a power-off has failed, or has come during a stop. "" = neither.
 	WantedPower PowerState `json:",omitzero"`
 
 	KeptOff *KeptOff `json:",omitzero"` // P15: nil = it may be started
@@ -127,7 +127,7 @@ type Node struct {
 
 	Newcomer Newcomer `json:",omitzero"` // F6
 
-	StoredHolds []Hold `json:",omitempty"` // G3: read them with Holds, which also understands an old record
+	StoredHolds []Hold `json:",omitempty"` // G3: read them with Holds, which also understands an old record, and with Stops
 
 	ErrorCause   ErrorCause `json:",omitzero"` // of LastError
 	GuardWarning string     `json:",omitzero"` // S17: what the guard has added to LastError; "" = nothing

@@ -85,14 +85,17 @@ func TestAStopHoldsUntilItsRestore(t *testing.T) {
 		r.want(409, "PUT", "nodes/m0/states/power", `{"target":"power on"}`, "no cooling", "ferrite node power restore")
 
 		job, err = u.CreateJob(t.Context(), client.JobRequest{Selector: "kept_off=true", Verb: "power", Target: client.PowerRestore})
-		assert.Equal(t, "m0:succeeded m1:succeeded m2:succeeded m3:succeeded m4:succeeded", u.resultsAfter(5*time.Minute, job, err))
-		notes := map[int]string{wasOff: "did not run", repaired: "in maintenance", cleaned: "provision manage"}
+		assert.Equal(t, "m0:succeeded m1:succeeded m2:skipped m3:succeeded m4:skipped", u.resultsAfter(5*time.Minute, job, err))
+		notes := map[int]string{wasOff: "did not run", repaired: "in maintenance", cleaned: "interrupted"}
 		for n, err := range u.JobNodes(t.Context(), job.UUID) {
 			require.NoError(t, err)
 			assert.Contains(t, n.Error, notes[n.Index])
 			assert.Equal(t, notes[n.Index] == "", r.bmcs.BMC(n.Index).Power(), n.Name)
 		}
 		assert.Empty(t, u.selected("kept_off=true"))
+
+		assert.Equal(t, "m2 m4", u.selected("stayed_off=true"))
+		assert.Equal(t, "m2:failed:409 m4:failed:409", u.run("stayed_off=true", "power", "power on"), "they need a person")
 	})
 }
 

@@ -117,7 +117,7 @@ func TestOneJobStartsTheMachinesThatStayedOff(t *testing.T) { // P11
 		each(func(b *sim.BMC) { b.SetDead(false) })
 		time.Sleep(6 * time.Minute)
 		require.Equal(t, "m0 m1 m2 m4", u.selected("stayed_off=true"))
-		assert.Regexp(t, `"cause":"Machine: in use, but stayed off after a power failure","severity":"critical","nodes":4`, listed())
+		assert.Regexp(t, `"cause":"Machine: in use, but stayed off","severity":"critical","nodes":4`, listed())
 
 		r.bmcs.BMC(4).SetPower(true)
 		time.Sleep(time.Minute)

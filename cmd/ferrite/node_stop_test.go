@@ -26,8 +26,13 @@ func TestAFleetIsKeptOffAndRestored(t *testing.T) { // P15
 		{"off n1 --force-after 1m", "^2\n.*only with soft-off"},
 		{"soft-off n[1-4] --keep-off heat --force-after 1m --yes", `(?s)^1\nkept off: n\[1-3\]\nn4 failed: it still runs.*disable_power_off`},
 		{"on n1", `^1\n.*"heat".*ferrite node power restore n1`},
+		{"off n1 --keep-off smoke --yes", "^0\nkept off: n1"},
+		{"restore n[1-4]", `(?s)^1\n.*"heat" and "smoke".*--reason`},
+		{"restore n[1-4] --reason smoek", `(?s)^1\n.*no stop has the reason`},
+		{"restore n[1-2] --reason smoke --wait", `(?s)^0\n.*still kept off: n1\n.*"heat".*`},
 		{"restore n[1-4]", `(?s)^0\nleft off: n2\n.*did not run.*left off: n3\n.*power on 'n3'.*power on: n\[1,4\]`},
 		{"restore n1", "^0\nnot kept off: n1"},
+		{"on --select stayed_off=true", `(?s)^1\n.*n3.*start it by its name`},
 	} {
 		assert.Regexp(t, row[1], transcript("node power "+row[0]), row[0])
 	}

@@ -94,10 +94,13 @@ func judgeKeepOff(n *node.Node) result {
 func judgeRestore(n *node.Node) result {
 	r := ended(inventory.ItemSucceeded, 0, "")
 	switch {
+	case n.KeptOff != nil:
+		r = ended(inventory.ItemSucceeded, 0, "The machine stays kept off, for "+n.QuotedStops()+".")
+		r.Code = errcode.KeptOff
 	case n.ErrorIs(node.NoteNotRestored):
 		return ended(inventory.ItemFailed, 0, n.LastError)
-	case n.ErrorIs(node.NoteLeftOff):
-		r = ended(inventory.ItemSucceeded, 0, n.LastError)
+	case n.ErrorIs(node.NoteLeftOff): // it ran, and a retry takes it again
+		r = ended(inventory.ItemSkipped, 0, n.LastError)
 		r.Code = errcode.LeftOff
 	case n.PowerState != node.PowerOn:
 		r.Error, r.Code = "The machine is not started, because it did not run before.", errcode.LeftOff

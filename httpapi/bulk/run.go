@@ -14,6 +14,7 @@ import (
 	"time"
 
 	"ferrite/internal/sched/workers"
+	"ferrite/internal/text/prose"
 	"ferrite/node"
 	"ferrite/node/inventory"
 	"ferrite/node/inventory/pace"
@@ -232,6 +233,8 @@ func (x *run) finish(ctx context.Context, tx persistence.Tx) error {
 		if planned := j.Spec.DryRun && j.Spec.Verb == inventory.JobProvision; !planned { // its losses are worked out when they are read
 			tx.Del = append(tx.Del, requestKey(j.UUID)) // no retry will need its secrets
 		}
+	case j.Spec.RestoresPower() && j.Failed+j.Unconfirmed == 0: // it has skipped machines on purpose
+		j.State, j.Reason = inventory.JobSucceeded, prose.Count(j.Total-j.Succeeded, "machine")+" left off, as each one's result says"
 	default:
 		j.State = inventory.JobFailed
 		hasSkipped := j.Succeeded+j.Failed+j.Unconfirmed < j.Total
@@ -239,7 +242,7 @@ func (x *run) finish(ctx context.Context, tx persistence.Tx) error {
 			j.Reason = `stopped by max_teardowns_per_hour: retry the job after an admin has run "ferrite teardown-limit lift"`
 		} else if j.FirstFailed() && hasSkipped {
 			j.Reason = "stopped because a machine that was to try the baseline first did not succeed"
-		} else if hasSkipped {
+		} else if hasSkipped && (j.TooManyFailures() || !j.Spec.RestoresPower()) {
 			j.Reason = fmt.Sprintf("stopped because max_failures is %d and %d did not succeed", j.Spec.MaxFailures, j.Failed+j.Unconfirmed)
 		}
 	}

@@ -209,7 +209,7 @@ type ItemState string
 // States of a node in a job.
 const (
 	ItemPending     ItemState = "pending"     // not started yet; not stored
-	ItemSkipped     ItemState = "skipped"     // the job ended before it was started
+	ItemSkipped     ItemState = "skipped"     // the job ended before it was started, or a restore has left it off
 	ItemRunning     ItemState = "running"     // its ticket is unused
 	ItemAccepted    ItemState = "accepted"    // its request is committed; shown as running
 	ItemSent        ItemState = "sent"        // a release up to 0.4.0 sent its request without a ticket; shown as running

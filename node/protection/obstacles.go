@@ -72,7 +72,10 @@ func Explain(p Protection, visible bool) Obstacle {
 	case p.Kind == gate.Suspect && of.RestoreHold() == node.RestoreOff:
 		o.Ends, o.Command = "Adopt the node if its machine is in use. Otherwise free it.", "ferrite node free "+cmp.Or(of.Name, of.UUID)
 	case p.Kind == gate.KeptOff && of.KeptOff != nil:
-		o.Reason += fmt.Sprintf(" The reason is %q.", of.KeptOff.Reason)
+		o.Reason = "An operator keeps the machine off, for " + of.QuotedStops() + "."
+		if len(node.StopReasons(of)) > 1 {
+			o.Command += " --reason TEXT"
+		}
 	case p.Kind == gate.SharedWithNode && of.Shared != "": // that note names the other node
 		o.Reason = of.Shared
 	case p.Kind == gate.Maintenance && of.HeldOnlyBy(node.HoldPower): // its reason is Ironic's long account of that

@@ -23,6 +23,9 @@ func (s *step) admit(d node.Decision, fault error) (node.Decision, error) {
 	_, obstacles := protection.Check(&s.env.Facts, s.old, s.requestActs(), s.origin())
 	obstacles = protection.Unaccepted(s.msg, obstacles)
 	if len(obstacles) == 0 {
+		if err := s.refusesStart(); err != nil && fault == nil {
+			return node.Decision{}, err
+		}
 		return d, fault
 	}
 	e, refused := errors.AsType[*node.Error](fault)
@@ -36,7 +39,25 @@ func (s *step) admit(d node.Decision, fault error) (node.Decision, error) {
 	if _, deletes := s.msg.(node.DeleteNode); deletes {
 		return node.Decision{Notices: node.RefusedNotices(s.env.Now, "delete", s.old)}, refusal
 	}
-	return node.Decision{}, refusal
+	return s.noteRefusedTeardown(obstacles), refusal
+}
+
+// refusesStart keeps a project from starting a machine that the site holds (G3). The power sync reads no machine in maintenance, so a
+// record that says "on" proves nothing: a reboot looks first, and a power-on is refused regardless.
+func (s *step) refusesStart() error {
+	if s.env.Meta.Project == "" {
+		return nil
+	}
+	power, _ := s.msg.(node.SetPower)
+	looksFirst := power.Target.IsReboot() && s.old.PowerState == node.PowerOn
+	starting := gate.Starts
+	if s.old.PowerState != node.PowerOn {
+		starting |= gate.TakesDown // a flow starts what it needs
+	}
+	if looksFirst || !s.requestActs().Has(starting) {
+		return nil
+	}
+	return s.old.RefusesStartBy(s.env.Meta, s.msg)
 }
 
 // requestActs returns what the message of a step asks for.

@@ -100,7 +100,7 @@ func (s *step) ownWords(kind gate.Kind) string {
 	case kind == gate.Protected:
 		return protectedText(n, s.msg)
 	case kind == gate.KeptOff:
-		return fmt.Sprintf(`Node %[1]s is kept off for the reason %[2]q, until an operator runs "ferrite node power restore %[1]s".`, n.UUID, n.KeptOff.Reason)
+		return fmt.Sprintf(`Node %[1]s is kept off for %[2]s, until an operator runs "ferrite node power restore %[1]s".`, n.UUID, n.QuotedStops())
 	case kind == gate.Retired:
 		return fmt.Sprintf("Node %s is retired, so it is not put back into service. Unset retired first.", n.UUID)
 	case kind == gate.NoPowerOff && switches:

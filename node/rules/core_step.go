@@ -18,7 +18,8 @@ import (
 )
 
 // Step decides what a message does to a node. n is nil for CreateNode alone. It never changes n. A refusal is an
-// *Error; then nothing is to be committed but Decision's notices (N1: start and error of a refused API operation).
+// *Error; then nothing is to be committed but Decision's notices (N1: start and error of a refused API operation), or the Node
+// that remembers a refused teardown (P15).
 func Step(env node.Env, n *node.Node, m node.Msg) (node.Decision, error) {
 	if request, ok := m.(node.SetProvision); ok && request.Changes != nil {
 		return stepWithChanges(env, n, request)
@@ -57,7 +58,7 @@ func Step(env node.Env, n *node.Node, m node.Msg) (node.Decision, error) {
 	if s.losesGuard(m) && n.Intent == nil { // otherwise the lock refuses it
 		return node.Decision{}, node.Refuse(m.MsgName(), n, node.Conflict, "%s", s.n.BMCBusy())
 	}
-	if err := s.keepSuspicion(m); err != nil {
+	if err := cmp.Or(n.RefusesForStop(m), n.RefusesProject(env.Meta, m), s.keepSuspicion(m)); err != nil {
 		return node.Decision{}, err
 	}
 	return s.admit(s.dispatch())

@@ -38,7 +38,7 @@ func outer(n *node.Node) node.Node {
 	o.SSH = nil
 	o.AgentStart, o.RenamedAt = 0, 0
 	o.Newcomer = ""
-	o.StoredHolds = nil
+	o.StoredHolds = n.Stops()
 	o.ErrorNote, o.ErrorSince = node.ErrorNote{}, 0
 	o.StoredSteps, o.Standby, o.Hardware = nil, nil, nil
 	o.Machine, o.ProvisionalDeploy = nil, false

@@ -79,7 +79,7 @@ func (s *step) losesGuard(m node.Msg) bool {
 	work := s.bmcWork()
 	switch m := m.(type) {
 	case node.SetMaintenance:
-		endsMaintenance := !m.On && len(s.n.HoldsAfter(m)) == 0
+		endsMaintenance := !m.On && len(s.n.HoldsLeftBy(s.env.Meta, m)) == 0
 		return work.NeedsMaintenance() && endsMaintenance
 	case node.UpdateNode:
 		after := step{n: s.n.Clone()}

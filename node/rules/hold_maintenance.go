@@ -14,7 +14,7 @@ import (
 func (s *step) onSetMaintenance(m node.SetMaintenance) (node.Decision, error) {
 	switch {
 	case !m.On:
-		s.n.KeepOnlyHolds(s.old.HoldsAfter(m))
+		s.n.KeepOnlyHolds(s.old.HoldsLeftBy(s.env.Meta, m))
 	case m.Suspect:
 		s.suspect(m.Reason)
 	default:
@@ -58,18 +58,42 @@ func (s *step) runsUnexplained() bool {
 
 func (s *step) holdForPerson(m node.SetMaintenance) {
 	s.expectRepair()
+	h := s.ownHold(m.Reason)
 	if s.env.Meta.Batch {
-		s.n.AddHold(node.Hold{Kind: node.HoldBatch, Reason: m.Reason, Author: m.Author})
+		h.Author = m.Author
+		s.n.AddHold(h)
 		return
 	}
-
-	s.n.AddHold(node.Hold{Kind: node.HoldOperator, Reason: m.Reason})
+	s.n.ReplaceOwnReason(s.env.Meta, h)
 }
 
-// holdBesideOwn follows a PATCH that sets the flag. A maintenance of Ferrite's own would otherwise take that with it when it ends.
-func (s *step) holdBesideOwn() {
-	if s.old.Maintenance && !heldByPerson(s.old) {
-		s.n.AddHold(node.Hold{Kind: node.HoldBatch})
+// ownHold returns a hold of the step's caller. That of a project names it, so that the project can end it.
+func (s *step) ownHold(reason string) node.Hold {
+	h := node.Hold{Kind: node.HoldBatch, Reason: reason}
+	if meta := s.env.Meta; meta.Project != "" {
+		h.Author = meta.By
+		if s.env.Facts.HasVersion(9) {
+			h.Project = meta.Project
+		}
+	}
+	return h
+}
+
+// holdByFlag follows a PATCH or a creation that sets the flag. The caller gets a hold of its own unless it has one: a maintenance of
+// Ferrite's own, or of a project, would otherwise take the flag with it when it ends.
+func (s *step) holdByFlag() {
+	n, own := s.n, s.ownHold("")
+	isOwn := func(h node.Hold) bool {
+		return (h.Kind == node.HoldOperator || h.Kind == node.HoldBatch) && h.Project == own.Project
+	}
+	switch {
+	case s.old != nil && s.old.Maintenance:
+		if !slices.ContainsFunc(n.Holds(), isOwn) {
+			n.AddHold(own)
+		}
+	case own.Author != "" && n.HeldOnlyBy(node.HoldOperator):
+		own.Kind, own.Reason = node.HoldOperator, n.MaintenanceReason
+		n.AddHold(own)
 	}
 }
 

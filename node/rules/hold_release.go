@@ -32,14 +32,21 @@ func (s *step) onRelease(m node.Release) (node.Decision, error) {
 	case m.Op != "" && !isOperation(i, m.Op):
 		return node.Decision{}, node.Refuse("Release", n, node.Conflict, "operation %s of node %s has ended by itself: nothing was released, read the node", m.Op, n.UUID)
 	}
-	from := n.Owner
+	s.takeByForce()
+	s.d.Wait = i != nil
+	return s.commit()
+}
+
+// takeByForce lifts a quarantine, and begins the release of the open operation, if there is one.
+func (s *step) takeByForce() {
+	n, i, from := s.n, s.n.Intent, s.n.Owner
 	n.Owner = node.Owner{Name: s.env.Self.Name, Incarnation: s.env.Self.Incarnation, Epoch: n.Owner.Epoch + 1}
 	if was := n.Quarantined; was != "" {
 		n.Quarantined = ""
 		s.history("conductor", fmt.Sprintf("quarantine was lifted by force by %s; its cause was: %s", by(s.env.Meta.By), was), false)
 	}
 	if i == nil {
-		return s.commit()
+		return
 	}
 	if i.Released == nil { // a release that another conductor began ends the same operation
 		i.Released = &node.Released{ID: i.ID, Verb: i.Verb, Phase: i.Phase, Class: i.Class, Owner: i.Owner, Since: i.Since, By: i.By, Request: i.Request}
@@ -51,8 +58,6 @@ func (s *step) onRelease(m node.Release) (node.Decision, error) {
 	c := *i // keep the operation's details, which its end reports
 	c.Verb, c.Phase, c.Renewed = node.VerbRelease, "", 0
 	s.begin(c)
-	s.d.Wait = true
-	return s.commit()
 }
 
 // isOperation reports whether an open operation has an id, or is the release of one that has. The operation may be nil.
@@ -110,7 +115,7 @@ func (s *step) endedBy(kind, text string) (node.Decision, error) {
 }
 
 // Quarantine takes a node whose rules failed out of service (S13): cause is the panic, as one line. Step then refuses everything but
-// DeleteNode and Release, so that one broken record neither loops nor affects others. An operation that was open stays open until
+// DeleteNode, Release and KeepOff, so that one broken record neither loops nor affects others. An operation that was open stays open until
 // Release ends it.
 func Quarantine(env node.Env, n *node.Node, cause string) (node.Decision, error) {
 	s := &step{env: env, old: n, n: n.Clone()}
@@ -119,10 +124,10 @@ func Quarantine(env node.Env, n *node.Node, cause string) (node.Decision, error)
 	return s.commit()
 }
 
-// passesQuarantine reports the two messages that lead out of quarantine (S13).
+// passesQuarantine reports the messages that lead out of quarantine (S13).
 func passesQuarantine(m node.Msg) bool {
 	switch m.(type) {
-	case node.DeleteNode, node.Release:
+	case node.DeleteNode, node.Release, node.KeepOff:
 		return true
 	default:
 		return false

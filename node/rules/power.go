@@ -65,6 +65,7 @@ func (s *step) onSetPower(m node.SetPower) (node.Decision, error) {
 	}
 	n.LastError = ""
 	interruptInstaller(n, m.Target)
+	s.noteLastWord(m)
 	if overrules {
 		s.dropPowerAction("a power-off by " + by(s.env.Meta.By) + " takes its place")
 	}
@@ -75,7 +76,7 @@ func (s *step) onSetPower(m node.SetPower) (node.Decision, error) {
 	}
 	n.Intent.SparesUpdate = !m.BreaksUpdate && m.For == "" // a parent's request has answered for its children
 	n.Intent.BreaksUpdate = m.BreaksUpdate
-	n.Intent.LeavesOff = s.env.Meta.Batch && m.Target.IsReboot()
+	n.Intent.LeavesOff = m.Target.IsReboot() && (s.env.Meta.Batch || n.HeldAgainst(s.env.Meta))
 	return s.commit()
 }
 
@@ -249,7 +250,7 @@ func (s *step) powerFailed(target node.PowerState, text string) {
 	note := node.NoNote
 	if s.n.Intent.Restores {
 		note = node.NoteNotRestored
-		belief.RanBeforeStop(s.n)
+		belief.RanBeforeStop(s.n, true)
 	}
 	if s.n.Intent.Cleanup {
 		s.noteLeft(node.LeftOn, text)

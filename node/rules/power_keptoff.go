@@ -6,50 +6,72 @@ package rules
 import (
 	"cmp"
 	"fmt"
-	"slices"
 
-	"ferrite/internal/errcode"
 	"ferrite/node"
 	"ferrite/node/gate"
 	"ferrite/node/internal/belief"
 	"ferrite/node/protection"
 )
 
-// This file takes a machine that is kept off to that state, and back (P15). The gate stops its starts.
+// This file takes a machine that is kept off to that state (P15). The gate stops its starts.
 
 const outdatedKeepOff = `The record may be older than a "ferrite node power restore", so the power is not cut. Repeat "ferrite node power off NODE --keep-off REASON", or restore the machine.`
 
 // onKeepOff needs no lock, and no protection refuses it.
 func (s *step) onKeepOff(m node.KeepOff) (node.Decision, error) {
-	n := s.n
-	if n.KeptOff == nil {
-		n.KeptOff = beforeStop(n)
+	n, meta := s.n, s.env.Meta
+	if err := n.AddStop(node.Hold{Reason: m.Reason, Author: meta.By, Since: s.env.Now.UTC()}); err != nil {
+		return node.Decision{}, err
 	}
 	k := n.KeptOff
-	k.Reason, k.By, k.Request, k.Asked = m.Reason, s.env.Meta.By, s.env.Meta.RequestID, s.env.Now.UTC()
-	k.Stage, k.WaitsFor, k.Outdated = node.OffDue, "", false
+	if s.old.KeptOff == nil {
+		noteRunning(n)
+	}
+	k.Request, k.Stage, k.WaitsFor, k.Outdated = meta.RequestID, node.OffDue, "", false
 	k.Grace, k.BreaksUpdate = 0, m.BreaksUpdate
-	if m.Soft {
+	if m.Soft && !startsFromOff(n) {
 		k.Grace = cmp.Or(m.ForceAfter, s.env.Policy.SoftTimeout)
 	}
-	s.history("conductor", fmt.Sprintf("The machine is kept off by %s. The reason is %q.", by(k.By), k.Reason), false)
-	if s.overrulesShutdown(k.Grace) && s.whyNotOff() == "" {
-		s.dropPowerAction("the machine is kept off")
+	s.history("conductor", fmt.Sprintf("The machine is kept off by %s. The reason is %q.", by(meta.By), m.Reason), false)
+
+	const why = "the machine is kept off"
+	switch i := n.Intent; {
+	case n.Quarantined != "": // no command reaches it otherwise (S13)
+		s.takeByForce()
+	case i == nil || i.Released != nil:
+	case awaitsShutdown(i) && i.Target.Final() == node.PowerOff:
+		if s.overrulesShutdown(k.Grace) && s.whyNotOff() == "" {
+			s.dropPowerAction(why)
+		}
+	case i.IsPowerAction() && !preparesPower(i) && i.Target.Final() == node.PowerOn: // its driver would go on sending it
+		s.unsettled(node.Done{State: n.PowerState, Unknown: true})
+		s.dropPowerAction(why)
+	case i.Verb == node.VerbSteps && i.Switches() == node.PowerOn:
+		return s.endedBy("conductor", "The machine was not started, because it is kept off.")
 	}
 	return s.commit()
 }
 
-// beforeStop notes whether a machine is meant to run. A child's power-off may be due to the stop of its parent.
-func beforeStop(n *node.Node) *node.KeptOff {
-	asked := cmp.Or(n.TargetPowerState, n.WantedPower)
-	switch {
+// noteRunning notes at the first stop whether a machine is meant to run. A child's power-off may be due to the stop of its parent.
+func noteRunning(n *node.Node) {
+	ran, isFinal := n.PowerState == node.PowerOn, true
+	switch asked := cmp.Or(n.TargetPowerState, n.WantedPower); {
 	case asked == node.PowerOn:
-		return &node.KeptOff{Ran: true, RanIsFinal: true}
-	case asked == node.PowerOff && !n.Fed(), n.Standby != nil: // a start would not bring a waiting agent back
-		return &node.KeptOff{RanIsFinal: true}
+		ran = true
+	case asked == node.PowerOff && !n.Fed(), n.ProvisionState == node.Deleting:
+		ran = false
+	case n.Standby != nil: // a start would not bring a waiting agent back
+		ran = false
 	default:
-		return &node.KeptOff{Ran: n.PowerState == node.PowerOn}
+		isFinal = false
 	}
+	belief.RanBeforeStop(n, ran)
+	n.KeptOff.RanIsFinal, n.KeptOff.Interrupted = isFinal, n.InterruptedByStop()
+}
+
+// startsFromOff reports whether the open operation is starting a machine that was off, and so has no system to shut down.
+func startsFromOff(n *node.Node) bool {
+	return switchesTo(n.Intent) == node.PowerOn && (n.PowerState == node.PowerOff || n.Intent.Target.IsReboot())
 }
 
 func (s *step) onRepeatOff() (node.Decision, error) {
@@ -68,7 +90,9 @@ func (s *step) onRepeatOff() (node.Decision, error) {
 func (s *step) pursueOff() (interrupts bool) {
 	n, k := s.n, s.n.KeptOff
 	s.reviewKeptOff()
-	if !k.Pending() || n.TargetPowerState == node.PowerOff || !s.maySwitchOff() {
+	beingReleased := n.Intent != nil && n.Intent.Released != nil
+	waits := n.TargetPowerState == node.PowerOff || beingReleased
+	if !k.Pending() || waits || !s.maySwitchOff() {
 		return false
 	}
 	if why := s.whyNotOff(); why != "" {
@@ -81,12 +105,14 @@ func (s *step) pursueOff() (interrupts bool) {
 
 	if yieldsToStop(n) { // otherwise the outcome of its phase comes here again
 		betweenPhases := n.Intent == nil || len(s.d.Effects) > 0
-		return betweenPhases || n.Intent.MovesState() && switchesOff(n.Intent)
+		return betweenPhases || n.Intent.MovesState() && (n.Intent.Switches() != "" || n.Intent.AwaitsReading())
 	}
 	if n.Intent == nil {
 		if s.env.Meta.RequestID == "" {
-			s.env.Meta = node.Meta{By: k.By, RequestID: k.Request}
+			stops := n.Stops()
+			s.env.Meta = node.Meta{By: stops[len(stops)-1].Author, RequestID: k.Request}
 		}
+		k.Request = ""
 		s.openPowerOff(k.Grace)
 	}
 	return false
@@ -96,7 +122,8 @@ func (s *step) pursueOff() (interrupts bool) {
 func (s *step) reviewKeptOff() {
 	n, old, k := s.n, s.old, s.n.KeptOff
 	if old.WorksOnMachine() && hasFailed(n) {
-		k.Interrupted, k.Ran, k.RanIsFinal = true, false, true
+		belief.RanBeforeStop(n, n.WantedPower != node.PowerOff)
+		k.Interrupted, k.RanIsFinal = true, true
 		if !n.InUse() { // at most a ramdisk runs
 			k.Grace = 0
 		}
@@ -122,7 +149,7 @@ func (s *step) reviewKeptOff() {
 func (s *step) maySwitchOff() bool {
 	switch s.msg.(type) {
 	case node.KeepOff, node.RepeatOff:
-		return true
+		return s.old.Quarantined == "" // the drivers have given no facts about such a node
 	case node.Done, node.TaskSeen, node.SyncSample, node.RecoverySample:
 		released := s.old.Intent != nil && s.old.Intent.Released != nil // S13
 		return !released && s.n.KeptOff.Stage != node.OffFailed
@@ -154,10 +181,11 @@ func (s *step) agentMayFlash(i *node.Intent) bool {
 	return st.Agent && st.Kept && s.env.Policy.StepActs(s.env.Facts.Drivers, s.n, st, true).Has(gate.Flashes)
 }
 
-// yieldsToStop reports whether a node is kept off, and has a flow that needs its machine. A teardown switches that off by itself.
+// yieldsToStop reports whether a node is kept off, and has a flow that needs its machine or waits for a reading. A teardown switches the
+// machine off by itself.
 func yieldsToStop(n *node.Node) bool {
 	goesOn := node.FlowOfState[n.ProvisionState] != nil && n.ProvisionState != node.Deleting
-	return n.KeptOff != nil && goesOn && n.WorksOnMachine()
+	return n.KeptOff != nil && goesOn && (n.WorksOnMachine() || n.Intent.AwaitsReading())
 }
 
 // interruptFlow ends such a flow, without the effect that it was about to have.
@@ -167,9 +195,9 @@ func (s *step) interruptFlow() (node.Decision, error) {
 	if done, answered := s.msg.(node.Done); !answered || done.NotBegun { // otherwise the phase has reported its end
 		s.endPowerNotice()
 	}
-	why := fmt.Sprintf("because an operator keeps the machine off (%q)", n.KeptOff.Reason)
+	why := fmt.Sprintf("because an operator keeps the machine off (%q)", n.StopReason())
 	if _, mayFail := node.Next(n.ProvisionState, "fail"); mayFail {
-		return s.failFlow(node.Unsupported, "%s was interrupted, %s.", n.ProvisionState.Flow().Title, why)
+		return s.failFlow(node.Unsupported, "%s was interrupted, %s.", cmp.Or(n.ProvisionState.Flow().Title, "Verification"), why)
 	}
 	if err := s.abort(n.Paused, "on hold, "+why); err != nil {
 		return node.Decision{}, err
@@ -188,9 +216,9 @@ func (s *step) noteOffOutcome(m node.Done) {
 	switch {
 	case k.RanIsFinal:
 	case m.Taken, succeeded && !m.Already:
-		k.Ran = true
-	case m.Already && !switchedByOthers:
-		k.Ran = false
+		belief.RanBeforeStop(n, true)
+	case m.Already && !switchedByOthers && !n.InUse(): // one in use has tripped, and the power sync would have started it
+		belief.RanBeforeStop(n, false)
 	}
 	k.RanIsFinal = true
 
@@ -216,58 +244,31 @@ func (s *step) watchKeptOff(m node.SyncSample) bool {
 	return s.n.PowerState != s.old.PowerState || s.n.Refused != s.old.Refused
 }
 
-func (s *step) onRestorePower(m node.RestorePower) (node.Decision, error) {
-	n, f := s.n, &s.env.Facts
-	k := n.KeptOff
-	if k == nil {
-		return node.Decision{}, nil
+// noteLastWord runs for a power-off that is accepted during a stop. That of a parent's own stop means nothing for its child.
+func (s *step) noteLastWord(m node.SetPower) {
+	if s.n.KeptOff == nil || m.Target.Final() != node.PowerOff {
+		return
 	}
-	if !m.Asked.IsZero() && k.Asked.After(m.Asked) {
-		return node.Decision{}, node.Refuse(m.MsgName(), n, node.Conflict,
-			`The machine stays off, because it was stopped again after this restore began (%q). To end that stop, repeat the restore.`, k.Reason)
+	if kin := s.env.Facts.Kin; kin != nil && m.For != "" && kin.Parent(s.n).ReturnsAfterStop() {
+		return
 	}
-	starts, skipped := n.AfterRestore()
-	n.KeptOff = nil
-	n.DropError(node.NoteLeftOff)
-	n.DropError(node.NoteNotRestored)
-	s.history("conductor", fmt.Sprintf("The machine is no longer kept off, by request of %s.", by(s.env.Meta.By)), false)
-
-	_, obstacles := protection.Check(f, n, gate.Starts, gate.Operator)
-	ofParent := func(p protection.Protection) bool { return p.Kind == gate.KeptOff && p.Via == gate.Parent }
-	switch {
-	case !starts:
-	case slices.ContainsFunc(obstacles, ofParent):
-		return node.Decision{}, node.Refuse(m.MsgName(), n, node.Conflict, "The machine has its power from a parent that is kept off. Restore that first.").
-			WithCode(errcode.KeptOff)
-	case len(obstacles) > 0:
-		skipped = "The machine ran, but is not started. " + protection.Describe(n, obstacles) + ` Then run "ferrite node power on NODE".`
-	default:
-		return s.startAgain(m.MsgName())
-	}
-
-	if skipped != "" {
-		n.SetError(node.NoteLeftOff, skipped)
-	}
-	if k.Ran && n.Fault == node.FaultPower { // it is listed as having stayed off when its BMC is back (P11)
-		belief.RanBeforeStop(n)
-	}
-	return s.commit()
+	belief.OffDuringStop(s.n)
 }
 
-// startAgain begins the power-on of a restore. A power-off that is still under way ends for it.
-func (s *step) startAgain(op string) (node.Decision, error) {
-	n := s.n
-	if n.TargetPowerState == node.PowerOff && switchesOff(n.Intent) {
-		s.dropPowerAction("the machine is restored")
-	} else if err := s.locked(op); err != nil {
-		return node.Decision{}, err
+// noteRefusedTeardown returns what to commit with the refusal of a teardown that only a stop is in the way of. Its client may go on as if
+// the instance were gone, as Nova does, so the restore must not start it.
+func (s *step) noteRefusedTeardown(obstacles []protection.Protection) node.Decision {
+	m, _ := s.msg.(node.SetProvision)
+	onlyStop := len(obstacles) == 1 && hasOwn(obstacles, []gate.Kind{gate.KeptOff})
+	if !onlyStop || m.Event() != "delete" {
+		return node.Decision{}
 	}
-	if why := s.env.Facts.PowerInvalid; why != "" {
-		s.failWith(node.NoteNotRestored, "conductor", why)
-		belief.RanBeforeStop(n)
-		return s.commit()
+	if s.old.WantedPower != node.PowerOn && s.old.KeptOff.RanIsFinal { // as after a repeat
+		return node.Decision{}
 	}
-	s.openPower(node.PowerOn, 0, false)
-	n.Intent.Restores = true
-	return s.commit()
+	noted := &step{env: s.env, old: s.old, n: s.old.Clone(), msg: s.msg}
+	belief.OffDuringStop(noted.n)
+	noted.history("conductor", fmt.Sprintf("A teardown by %s was refused, so the machine stays off after the stop.", by(s.env.Meta.By)), false)
+	d, _ := noted.commit() // only an interrupted flow can fail it, and this message interrupts none
+	return d
 }

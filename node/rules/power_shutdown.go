@@ -69,6 +69,9 @@ func (s *step) forceOff(m node.Done) {
 	was := s.n.Intent
 	s.dropPowerAction(fmt.Sprintf("the power is cut, as was asked for (%s)", cmp.Or(m.ReadErr, m.Err)))
 	s.env.Meta = node.Meta{By: was.By, RequestID: was.Request, Requester: was.Requester}
+	if s.n.Refused.OfStored() { // the request has had its one try (S28)
+		s.env.Meta.RequestID = ""
+	}
 	s.openPowerOff(0)
 	s.n.Intent.SparesUpdate, s.n.Intent.BreaksUpdate = was.SparesUpdate, was.BreaksUpdate
 }

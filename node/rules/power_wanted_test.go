@@ -198,6 +198,40 @@ func TestARestoreDuringTheShutdownLeavesNoPowerOffWanted(t *testing.T) { // P11,
 
 	h.send(node.KeepOff{Reason: "no cooling"})
 	h.end(false)
-	starts, _ := h.n.AfterRestore()
-	require.True(t, starts)
+	require.True(t, h.n.ReturnsAfterStop())
+}
+
+func TestOnlyTheFirstPowerOffOfAStopIsItsUsers(t *testing.T) { // S28
+	for _, soft := range []bool{false, true} {
+		h := newHot(t)
+		h.env.Meta.RequestID = "req-1"
+		h.send(node.KeepOff{Reason: "no cooling", Soft: soft})
+		require.True(t, h.n.Intent.Asked())
+
+		h.env.Meta = node.Meta{}
+		refused := &node.Refusal{At: h.env.Now, Times: node.MaxRefusals}
+		h.send(node.Done{Op: h.n.Intent.ID, Count: h.n.Intent.Count, ReadErr: "the login was refused", Refused: refused})
+		h.send(node.RepeatOff{})
+		require.NotNil(t, h.n.Intent)
+		require.False(t, h.n.Intent.Asked(), "soft: %t", soft)
+	}
+}
+
+func TestAParentsStopIsNoLastWordForItsChild(t *testing.T) { // P15
+	for parentWants, returns := range map[node.PowerState]bool{node.PowerOn: true, node.PowerOff: false} {
+		r := runningChild(t)
+		r.env.Facts.Kin = onlyParent{&node.Node{UUID: "parent", KeptOff: &node.KeptOff{}, WantedPower: parentWants}}
+		r.send(node.KeepOff{Reason: "no cooling", Soft: true})
+		r.send(node.SetPower{Target: node.PowerOff, For: "parent"})
+		require.Equal(t, returns, r.n.ReturnsAfterStop())
+	}
+}
+
+// A shutdown of a parent sends its child nothing, as in Ironic. The child loses its power with it.
+func TestAChildThatGoesOffWithAStoppedParentHasStayedOff(t *testing.T) { // P8, P15
+	r := runningChild(t)
+	r.env.Facts.Kin = onlyParent{&node.Node{UUID: "parent", PowerState: node.PowerOff, KeptOff: &node.KeptOff{}, WantedPower: node.PowerOn}}
+	r.send(node.SyncSample{Rev: r.n.Rev, State: node.PowerOff})
+	require.Nil(t, r.n.Intent)
+	require.True(t, r.n.StayedOff())
 }

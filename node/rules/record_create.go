@@ -43,6 +43,7 @@ func (s *step) onCreateNode(m node.CreateNode) (node.Decision, error) {
 	n.Intent, n.Owner, n.Refused, n.Outer, n.Rev, n.Created = nil, node.Owner{}, nil, 0, 0, 0
 	s.notice(node.Notice{Action: "create", Status: node.Start, API: true, Node: s.snap()})
 	n.CreatedAt = s.env.Now
+	s.holdByFlag()
 	s.notice(node.Notice{Action: "create", Status: node.End, API: true})
 	s.announceSource()
 	s.d.Create, s.d.Reply = true, n

@@ -155,13 +155,13 @@ func (s *step) sideEffects(m node.UpdateNode) {
 	s.correctUnverified(m)
 	if slices.Contains(m.Changed, "maintenance") && n.Maintenance {
 		s.expectRepair()
-		s.holdBesideOwn()
+		s.holdByFlag()
 	}
 	if slices.Contains(m.Changed, "deploy_interface") || m.ResetInterfaces { // the operator's choice outlasts the instance
 		n.DriverInternalInfo = node.Without(n.DriverInternalInfo, node.OriginalDeployKey, node.DetectedDeployKey)
 	}
 	if slices.Contains(m.Changed, "maintenance") && !n.Maintenance {
-		n.KeepOnlyHolds(s.old.HoldsAfter(node.SetMaintenance{Only: m.Only}))
+		n.KeepOnlyHolds(s.old.HoldsLeftBy(s.env.Meta, node.SetMaintenance{Only: m.Only}))
 	}
 	if !n.Protected {
 		n.ProtectedReason = ""

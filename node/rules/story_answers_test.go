@@ -175,10 +175,14 @@ var marks = map[string]func(*node.Node) bool{
 	"maintenance":       func(n *node.Node) bool { n.Maintenance = true; return true },
 	"retired":           func(n *node.Node) bool { n.Retired = true; return n.ProvisionState != node.Available },
 	"disable_power_off": func(n *node.Node) bool { n.DisablePowerOff = true; return true },
-	"kept off":          func(n *node.Node) bool { n.KeptOff = &node.KeptOff{Reason: "heat", Stage: node.OffDone}; return true },
-	"quarantined":       func(n *node.Node) bool { n.Quarantined = "a panic"; return true },
-	"not read":          func(n *node.Node) bool { n.Unread = true; return n.ProvisionState == node.Available },
-	"may be in use":     func(n *node.Node) bool { n.Maintenance, n.Suspect = true, true; return n.ProvisionState != node.Active },
+	"kept off": func(n *node.Node) bool {
+		err := n.AddStop(node.Hold{Reason: "heat"})
+		n.KeptOff.Stage = node.OffDone
+		return err == nil
+	},
+	"quarantined":   func(n *node.Node) bool { n.Quarantined = "a panic"; return true },
+	"not read":      func(n *node.Node) bool { n.Unread = true; return n.ProvisionState == node.Available },
+	"may be in use": func(n *node.Node) bool { n.Maintenance, n.Suspect = true, true; return n.ProvisionState != node.Active },
 	"enrolled as in use": func(n *node.Node) bool {
 		n.Retired, n.RetiredReason = true, node.InUsePrefix
 		return n.ProvisionState == node.Manageable

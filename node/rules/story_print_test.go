@@ -76,10 +76,21 @@ func changes(old, n *node.Node) string {
 		}
 		fmt.Fprintf(&b, "%s: %s -> %s\n", name, p, q)
 	}
+	if p, q := stopsOf(old), stopsOf(n); p != q {
+		fmt.Fprintf(&b, "stops: %s -> %s\n", p, q)
+	}
 	if b.Len() == 0 {
 		return "written without a visible change\n"
 	}
 	return b.String()
+}
+
+func stopsOf(n *node.Node) string {
+	var all []string
+	for _, h := range n.Stops() {
+		all = append(all, fmt.Sprintf("%s by %s at %s", h.Reason, h.Author, shown(h.Since)))
+	}
+	return fmt.Sprintf("%q", all)
 }
 
 func shownField(n *node.Node, name string) string {

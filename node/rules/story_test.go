@@ -228,7 +228,7 @@ func (s *story) step(m node.Msg, dry bool) string {
 	}
 	if err == nil && d.Delete {
 		s.n = nil
-	} else if err == nil && d.Node != nil {
+	} else if d.Node != nil {
 		c := *d.Node
 		c.Rev++
 		s.n = &c

@@ -94,7 +94,7 @@ func Restore(from io.ReadSeeker, cfg RestoreConfig) (*Restored, error) {
 	if err != nil {
 		return nil, err
 	}
-	if err := cfg.fill(d, from, checked.large, jobs, out); err != nil {
+	if err := cfg.fill(d, from, checked, jobs, out); err != nil {
 		err = cmp.Or(cfg.Interrupted(), fmt.Errorf("restoring into %s: %w", cfg.Dir, err))
 		return nil, errors.Join(err, d.Vacate(made))
 	}
@@ -149,7 +149,7 @@ func overlap(a, b []string) bool {
 }
 
 // fill is the second pass: it opens the large values, and writes the state, log and snapshot of the new folder.
-func (cfg RestoreConfig) fill(d datadir.Folder, from io.Reader, large *largeCheck, jobs *openJobs, out *Restored) (err error) {
+func (cfg RestoreConfig) fill(d datadir.Folder, from io.Reader, checked *inspection, jobs *openJobs, out *Restored) (err error) {
 	lock, err := datadir.Lock(cfg.Dir)
 	if err != nil {
 		return err
@@ -170,7 +170,8 @@ func (cfg RestoreConfig) fill(d datadir.Folder, from io.Reader, large *largeChec
 	if err != nil {
 		return err
 	}
-	t := &transplant{cfg: cfg, codec: state.NewCodec(ring), rev: out.Rev, now: time.Now().UTC(), jobs: jobs, checked: large, users: map[string]int{}}
+	large, codec := checked.large, state.NewCodec(ring).For(checked.version)
+	t := &transplant{cfg: cfg, codec: codec, rev: out.Rev, now: time.Now().UTC(), jobs: jobs, checked: large, users: map[string]int{}}
 	batch := store.Batch()
 	defer batch.Cancel()
 	b, err := state.OpenBackup(from)

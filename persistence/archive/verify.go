@@ -11,6 +11,7 @@ import (
 
 	"ferrite/node"
 	"ferrite/persistence"
+	"ferrite/persistence/clusterversion"
 	"ferrite/persistence/seal"
 	"ferrite/persistence/state"
 )
@@ -124,7 +125,8 @@ type inspection struct {
 	codec    *state.Codec
 	large    *largeCheck
 	measured state.Measurement
-	formats  bool // the record that allows large values was seen
+	formats  bool                   // the record that allows large values was seen
+	version  clusterversion.Version // of the cluster; 0 = the first
 	pairs    int
 	applied  bool
 	last     state.EventKey
@@ -188,7 +190,9 @@ func (i *inspection) record(p pair) {
 	c := p.record
 	name := k.Kind.Info().Name
 	i.Records[name]++
-	i.formats = i.formats || k == state.VersionKey
+	if raw, ok := c.Value.([]byte); ok && k == state.VersionKey {
+		i.formats, i.version = true, state.DecodeVersion(raw)
+	}
 	if refs := state.LargeRefs(k.Kind, c.Value); refs != nil {
 		i.large.use(name+" "+k.ID, refs)
 	}

@@ -20,6 +20,7 @@ type Codec struct {
 	Ring     *seal.Ring
 	interned *interned
 	typed    bool // nodes are encoded with their typed fields, and not in the released form
+	slots    bool // their stops are encoded in the one slot that 0.10.0 has
 }
 
 // NewCodec returns a codec that seals with a ring of keys.
@@ -122,6 +123,9 @@ func sealNode(c *Codec, id string, v any) (any, error) {
 		return nil, fmt.Errorf("its value is node %q", n.UUID)
 	}
 	n = n.Clone()
+	if c.slots {
+		n.StopsToSlot()
+	}
 	n.FieldsToKeys() // so secrets are found and sealed alike in both forms
 	nodeTexts.hide(reflect.ValueOf(n).Elem(), &n.DriverInternalInfo)
 	hideBootDigests(n)
@@ -180,6 +184,7 @@ func decodeNode(c *Codec, id string, data []byte) (any, error) {
 	nodeTexts.restore(reflect.ValueOf(n).Elem(), &n.DriverInternalInfo)
 	restoreBootDigests(n)
 	n.KeysToFields()
+	n.SlotToStops()
 	c.interned.summary(n.Hardware)
 	n.Properties = c.interned.object(n.Properties)
 	n.Driver, n.ResourceClass = c.interned.intern(n.Driver), c.interned.intern(n.ResourceClass)

@@ -73,7 +73,10 @@ func setAll(v reflect.Value, path string) {
 		v.SetMapIndex(key, value)
 	case reflect.Struct:
 		for i := range v.NumField() {
-			setAll(v.Field(i), path+"/"+v.Type().Field(i).Name)
+			name := v.Type().Field(i).Name
+			if moved := v.Type() == reflect.TypeFor[node.KeptOff]() && strings.HasPrefix(name, "Slot"); !moved { // see stops_test.go
+				setAll(v.Field(i), path+"/"+name)
+			}
 		}
 	default:
 		panic(fmt.Sprintf("%s is a %s: tell here how to set it", path, v.Type()))

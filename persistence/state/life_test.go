@@ -173,7 +173,7 @@ func contentOf(t *testing.T, value any) (content any) {
 }
 
 // newestFields are those that no conductor stores below the newest cluster version (L1), as Type.Field.
-var newestFields []string
+var newestFields = []string{"Copies.PressTill", "Hold.Project", "Hold.Since"}
 
 // newestKinds are likewise stored only at the newest version.
 var newestKinds []persistence.Kind
@@ -192,6 +192,11 @@ func samplesAt(version clusterversion.Version) []persistence.Put {
 
 func clearNewestFields(v reflect.Value) {
 	v = reflect.Indirect(v)
+	if v.Kind() == reflect.Slice {
+		for i := range v.Len() {
+			clearNewestFields(v.Index(i))
+		}
+	}
 	if v.Kind() != reflect.Struct {
 		return
 	}

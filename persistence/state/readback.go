@@ -21,7 +21,8 @@ import (
 func (c *Codec) readBack(p persistence.Put, data []byte, before *node.Node) (any, error) {
 	switch v := p.Value.(type) {
 	case *node.Node:
-		if !needsInterning(v, before) {
+		changesForm := c.slots && v.KeptOff != nil
+		if !needsInterning(v, before) && !changesForm {
 			if copied, ok := copyNode(v, before); ok {
 				return copied, nil
 			}

@@ -30,8 +30,6 @@ type Replica struct {
 	// OnDigestCheck receives the state at each write of DigestCheckKey. It must not wait, and is set before the first Apply; it may be nil.
 	OnDigestCheck func(Measurer)
 
-	typedCodec *Codec // see writer
-
 	bounds Bounds
 	onFail func(error) // storage failed: ends the process
 
@@ -59,7 +57,6 @@ type Replica struct {
 // NewReplica returns an empty replica over a storage. It calls onFail on a read or write error.
 func NewReplica(c *Codec, bounds Bounds, store storage.Storage, onFail func(error)) *Replica {
 	r := &Replica{Codec: c, bounds: config.Complete(bounds), onFail: onFail, store: &sharedKV{Storage: store}, x: newIndex(), ageTrees: map[persistence.Kind]**btree.BTreeG[*Stored]{}}
-	r.typedCodec = c.withTypedInfo()
 	for k := range r.x.byAge {
 		r.ageTrees[k] = new(*btree.BTreeG[*Stored])
 	}

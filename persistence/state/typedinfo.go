@@ -14,18 +14,13 @@ import (
 
 // writer returns the codec for new values, which writes what the cluster version allows. A leader may reseal an old log
 // before that has reached the floor.
-func (r *Replica) writer() *Codec {
-	if r.ClusterVersion() >= clusterversion.V3 {
-		return r.typedCodec
-	}
-	return r.Codec
-}
+func (r *Replica) writer() *Codec { return r.Codec.For(r.ClusterVersion()) }
 
-// withTypedInfo returns a codec like c that writes the typed form.
-func (c *Codec) withTypedInfo() *Codec {
-	typed := *c
-	typed.typed = true
-	return &typed
+// For returns a codec like c that writes what a cluster version allows.
+func (c *Codec) For(v clusterversion.Version) *Codec {
+	writer := *c
+	writer.typed, writer.slots = v >= clusterversion.V3, !v.Has(clusterversion.StopReasons)
+	return &writer
 }
 
 // storesTyped reports whether a value is encoded in the typed form.

@@ -167,7 +167,7 @@ func TestOnlyASnapshotHasReceipts(t *testing.T) { // L1, R6
 // A field or a released key that is renamed would be lost silently.
 func TestGoldenTypedFields(t *testing.T) { // L1
 	r := goldenReplica(t)
-	for file, codec := range map[string]*Codec{"node-released-v1.bin": r.Codec, "value-v3.bin": r.typedCodec} {
+	for file, codec := range map[string]*Codec{"node-released-v1.bin": r.Codec, "value-v3.bin": r.Codec.For(clusterversion.Newest)} {
 		data := golden(t, file, func() []byte {
 			data, err := codec.Encode(flowKey, typedNode())
 			require.NoError(t, err)

@@ -35,6 +35,7 @@ func TestCloud(t *testing.T) {
 	disks := &server{machine: c.newMachine(t, 8, "disks", "flat", ""), network: "flat"}
 	lost := &server{machine: c.newMachine(t, 9, "lost", "flat", ""), network: "flat"}
 	diskless := &server{machine: c.newMachine(t, 10, "diskless", "neutron", ""), network: "tenant"}
+	stopped := &server{machine: c.newMachine(t, 11, "stopped", "flat", ""), network: "flat"}
 
 	var r story
 	moved := t.Run("move/create servers with Ironic", old.withIronic) && old.compute != nil // -skip can leave the move out
@@ -72,6 +73,7 @@ func TestCloud(t *testing.T) {
 		func() { r.run(t, boards, boards.lifeWithNewBoards()...) },
 		func() { r.run(t, disks, disks.lifeWithFailingDisks()...) },
 		func() { r.run(t, lost, lost.lifeWithALostAddress()...) },
+		func() { r.run(t, stopped, stopped.lifeWithStops()...) },
 	)
 	r.run(t, diskless, diskless.lifeWithoutDisk()...) // last, because it changes the conductors' settings
 	t.Run("notifications", c.notifications)

@@ -31,7 +31,7 @@ func concernsOf(n *node.Node, intruders []*node.Node, missingPort bool) *concern
 	if missingPort {
 		check.Fault = cmp.Or(check.Fault, sharedOutlet)
 	}
-	return keepIfAny(concerns{check, n.StayedOff(), health.SelfOff(n.SelfOffs()), health.Unerased(n)})
+	return keepIfAny(concerns{check, n.StayedOff() && n.InUse(), health.SelfOff(n.SelfOffs()), health.Unerased(n)})
 }
 
 // concernsIn returns those that a health record lists.

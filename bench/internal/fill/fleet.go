@@ -65,7 +65,8 @@ func putInUse(ctx context.Context, store persistence.Store, names []string, firs
 		n := deployed(seeded, machine)
 		n.Hardware = hardware.Summarize(&content, firmware)
 		if machine >= keptOff {
-			n.PowerState, n.KeptOff = node.PowerOff, &node.KeptOff{Reason: "cooling", Stage: node.OffDone, Ran: true, RanIsFinal: true}
+			n.PowerState, n.WantedPower = node.PowerOff, node.PowerOn
+			n.KeptOff, n.StoredHolds = &node.KeptOff{Stage: node.OffDone, RanIsFinal: true}, []node.Hold{{Kind: node.HoldStop, Reason: "cooling"}}
 		}
 
 		ports := filler{}.hardware(key.ID, machine)

@@ -135,7 +135,8 @@ func (w *work) admit(job *inventory.Job, targets []inventory.JobTarget, args map
 		job.Spec.WantVersion()
 	}
 	machines := inventory.Machines{Find: w.find, ChildrenInUse: w.childrenInUse, Skips: wanted.Installed}
-	err = cmp.Or(w.checkCalls(targets), w.admitUpdate(targets, args), countInUse(&job.Spec, args, targets, machines), w.authorizeDeployment(), w.checkReason(targets))
+	err = cmp.Or(w.checkCalls(targets), w.admitUpdate(targets, args), countInUse(&job.Spec, args, targets, machines), w.authorizeDeployment(),
+		w.checkReason(targets), w.checkRestore(targets))
 	if err != nil {
 		return nil, err
 	}
@@ -148,7 +149,7 @@ func (w *work) admit(job *inventory.Job, targets []inventory.JobTarget, args map
 	if err := w.checkShown(job.Spec, targets); err != nil {
 		return nil, err
 	}
-	return &Draft{job, w.body, w.orderFamilies(arrange(w.c, &job.Spec, targets))}, nil
+	return &Draft{job, w.withReason(targets), w.orderFamilies(arrange(w.c, &job.Spec, targets))}, nil
 }
 
 // checkShown refuses a job that would harm an instance that is newer than its creator's plan. It follows the count of machines in use,

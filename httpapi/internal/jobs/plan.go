@@ -151,7 +151,7 @@ func (w work) plan(targets []inventory.JobTarget) (*loss.Plan, error) {
 	}
 	plan.Warnings = append(plan.Warnings, w.s.TeardownWarnings(lost, erased, w.c.Who)...)
 	plan.Warnings = append(plan.Warnings, w.startingJobs(targets)...)
-	if err := w.checkReason(targets); err != nil {
+	if err := cmp.Or(w.checkReason(targets), w.checkRestore(targets)); err != nil {
 		_, plan.Refusal = w.c.StatusOf(err, 0)
 	}
 	if w.spec.UpdatesFirmware() {

@@ -4,6 +4,7 @@
 package jobs
 
 import (
+	"cmp"
 	"slices"
 
 	"ferrite/httpapi/internal/loss"
@@ -25,7 +26,7 @@ func maintenanceBody(target string, args map[string]any, _ any) (any, error) {
 		return nil, invalid("Invalid reason: wanted a string, found %s", wire.Shown(args["reason"]))
 	case target == "on":
 		return map[string]any{"reason": reason}, param.Only(args, "reason")
-	case ok && reason == "":
+	case ok && reason == "" && args[ops.AuthorArg] == nil:
 		return nil, invalid("Invalid reason: it is empty. Leave it out to end the whole maintenance.")
 	default:
 		return endMaintenanceBody(args)
@@ -43,14 +44,18 @@ func endMaintenanceBody(args map[string]any) (any, error) {
 		return nil, invalid("Invalid %s: wanted true or false, found %s", ops.EvenIfInUseArg, wire.Shown(args[ops.EvenIfInUseArg]))
 	}
 
-	err := param.Only(args, "reason", ops.EvenIfInUseArg)
+	if args[ops.AuthorArg] != nil && (node.Text(args[ops.AuthorArg]) == "" || args["reason"] == nil) {
+		return nil, invalid("Invalid %s: wanted the name of a user, together with a reason.", ops.AuthorArg)
+	}
+
+	err := param.Only(args, "reason", ops.AuthorArg, ops.EvenIfInUseArg)
 	if !even && args["reason"] == nil {
 		return nil, err
 	}
 	return args, err
 }
 
-// reasonIn returns the reason in the body of a job for maintenance; "" = it has none.
+// reasonIn returns the reason in the body of a job for maintenance or a restore; "" = it has none.
 func reasonIn(body string) string {
 	args, _ := wire.DecodeObject([]byte(body)) // maintenanceBody has made it
 	return node.Text(args["reason"])
@@ -63,10 +68,22 @@ func sendMaintenance(r nodeRequest, n *node.Node) error {
 // sendMaintenanceEnd does not refuse a reason that the node lacks: checkReason has checked the job as a whole.
 func sendMaintenanceEnd(r nodeRequest, n *node.Node) error {
 	m := ops.MaintenanceEnd([]byte(r.body))
-	if reason := reasonIn(r.body); reason != "" {
-		m.Only = n.ReasonNamed(reason)
+	if only := namedIn(r.body, n); only != nil {
+		m.Only = only
 	}
 	return r.c.EndMaintenance(r.ctx, n, m)
+}
+
+// namedIn returns the reason of a node that the body of such a job names; nil = it names none.
+func namedIn(body string, n *node.Node) *node.Reasons {
+	args, _ := wire.DecodeObject([]byte(body))
+	reason, named := args["reason"].(string)
+	if !named {
+		return nil
+	}
+	only := n.ReasonNamed(reason)
+	only.Author = node.Text(args[ops.AuthorArg])
+	return only
 }
 
 // readReasons is the rule for the reasons of holds, which may be copies of last_error.
@@ -77,7 +94,7 @@ func (w work) maintenanceOf(targets []inventory.JobTarget) *loss.Maintenance {
 	var request node.SetMaintenance
 	switch {
 	case w.spec.Verb == inventory.JobMaintenance && w.spec.Target == "on":
-		request = node.SetMaintenance{On: true, Reason: reasonIn(w.body)}
+		request = node.SetMaintenance{On: true, Reason: reasonIn(w.body), Author: w.c.Author()}
 		return &loss.Maintenance{Request: request, Routine: node.Hold{Kind: node.HoldBatch, Reason: request.Reason}}
 	case w.spec.Verb == inventory.JobMaintenance:
 		request = ops.MaintenanceEnd([]byte(w.body))
@@ -124,10 +141,10 @@ func (w work) ofMaintenance(n *node.Node) (_ loss.Loss, err error) {
 	}
 
 	m := *w.maintenance
-	switch {
+	switch named := namedIn(w.body, n); {
 	case m.Request.On, m.Request.Only != nil:
-	case m.Request.Reason != "":
-		m.Request.Only = n.ReasonNamed(m.Request.Reason)
+	case named != nil:
+		m.Request.Only = named
 	default:
 		m.Request.Only, err = ops.ReasonsIn(w.spec.FieldTerms(), n)
 		if err != nil {
@@ -135,10 +152,12 @@ func (w work) ofMaintenance(n *node.Node) (_ loss.Loss, err error) {
 		}
 	}
 
+	m.Request.Only = n.OwnFirst(m.Request.Only, w.c.Author())
+
 	l := loss.Of(n, gate.Reads)
-	if err := n.RefusesInBatch(m.Request); err != nil {
+	if err := cmp.Or(n.RefusesForStop(m.Request), n.RefusesProject(w.c.Meta, m.Request), n.RefusesInBatch(m.Request)); err != nil {
 		l = loss.Refused(n, err.Error())
 	}
-	l.Notices = append(l.Notices, m.Notices(n, w.viewer.May(readReasons, n))...)
+	l.Notices = append(l.Notices, m.Notices(n, w.c.Meta, w.viewer.May(readReasons, n))...)
 	return l, nil
 }

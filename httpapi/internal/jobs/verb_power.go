@@ -66,6 +66,12 @@ func (w work) ofPower(n *node.Node) (loss.Loss, error) {
 		return loss.Loss{}, err
 	}
 
+	if n.PowerState != node.PowerOn && target.Final() == node.PowerOn {
+		if err := cmp.Or(n.RefusesStartBy(w.c.Meta, w.power), ops.RefusesStayedOff(n, target, w.spec.FieldTerms())); err != nil {
+			return loss.Loss{}, err
+		}
+	}
+
 	runs := l.StopsSystem || n.PowerState == node.PowerOn
 	l.Starts = l.Refusal == "" && target.Final() == node.PowerOn && !runs
 	return l, nil

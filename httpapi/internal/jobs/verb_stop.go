@@ -6,6 +6,7 @@ package jobs
 import (
 	"fmt"
 	"slices"
+	"strings"
 
 	"ferrite/httpapi/internal/loss"
 	"ferrite/httpapi/internal/ops"
@@ -16,6 +17,7 @@ import (
 	"ferrite/node/inventory"
 	"ferrite/node/inventory/wire"
 	"ferrite/node/protection"
+	"ferrite/persistence/clusterversion"
 )
 
 // This file has what is special about the power jobs that keep machines off and restore them (P15).
@@ -25,6 +27,7 @@ const (
 	keepsRunning    loss.NoticeKind = "keeps_running"
 	interruptedWork loss.NoticeKind = "interrupted_work"
 	leftOff         loss.NoticeKind = "left_off"
+	stillKeptOff    loss.NoticeKind = "kept_off"
 )
 
 var getJob = policy.Must("bulk:get")
@@ -41,13 +44,45 @@ func (w work) allowStop() error {
 
 // sendRestore ends only a stop that is older than the job, whose waves may take hours.
 func sendRestore(r nodeRequest, n *node.Node) error {
-	if n.KeptOff == nil {
+	reason := reasonIn(r.body)
+	if !restores(n, reason) {
 		return errUnchanged
 	}
 	if err := r.c.AllowStop(ops.Stop{Restores: true}); err != nil {
 		return err
 	}
-	return r.c.Command(r.ctx, n, node.RestorePower{Asked: r.created})
+	return r.c.Restore(r.ctx, n, node.RestorePower{Reason: reason, Asked: r.created})
+}
+
+// restores reports whether a node has a stop with a reason, or a start that an earlier restore has left open.
+func restores(n *node.Node, reason string) bool {
+	return n.HasStop(reason) || n.KeptOff == nil && n.WantedPower == node.PowerOn
+}
+
+// checkRestore refuses a restore as a whole unless it is clear which of its nodes' reasons it ends.
+func (w work) checkRestore(targets []inventory.JobTarget) error {
+	if !w.spec.RestoresPower() {
+		return nil
+	}
+	reason, nodes := reasonIn(w.body), w.findAll(targets)
+	if slices.ContainsFunc(nodes, func(n *node.Node) bool { return restores(n, reason) }) {
+		return node.RefusesRestore(reason, nodes...)
+	}
+	return ops.CheckStopReason(reason, nodes...)
+}
+
+// withReason returns the body of a job. That of a restore names the one reason that it has found, so that its retry ends no later stop.
+func (w work) withReason(targets []inventory.JobTarget) string {
+	knowsReasons := w.c.Versions == nil || w.c.Versions.Has(clusterversion.StopReasons)
+	if !w.spec.RestoresPower() || reasonIn(w.body) != "" || !knowsReasons {
+		return w.body
+	}
+	reasons := node.StopReasons(w.findAll(targets)...)
+	if len(reasons) != 1 {
+		return w.body
+	}
+	args, _ := wire.DecodeObject([]byte(w.body)) // powerBody has made it
+	return string(wire.AppendValue(nil, node.With(args, ops.ReasonArg, reasons[0])))
 }
 
 // orderFamilies stops children before their parents, so that they are still seen running, and restores them afterwards.
@@ -83,15 +118,20 @@ func (w work) ofKeepOff(n *node.Node) loss.Loss {
 	return l
 }
 
-// ofRestore names the skipped machines only in a dry run. Otherwise the job's results do.
+// ofRestore names the machines that stay off although they ran.
 func (w work) ofRestore(n *node.Node) loss.Loss {
-	l := loss.Loss{InUse: n.InUse()}
-	if n.KeptOff == nil {
+	l, reason := loss.Loss{InUse: n.InUse()}, reasonIn(w.body)
+	if left := n.StopsAfter(reason); len(left) > 0 {
+		text := fmt.Sprintf("The machine stays kept off, for the reason %q.", left[0].Reason)
+		l.Notices = []loss.Notice{{Kind: stillKeptOff, Text: text}}
 		return l
 	}
-	var skipped string
-	if l.Starts, skipped = n.AfterRestore(); skipped != "" && w.spec.DryRun {
-		l.Notices = []loss.Notice{{Kind: leftOff, Text: skipped}}
+	if !restores(n, reason) {
+		return l
+	}
+	outcome := protection.AfterRestore(new(w.viewer.Hardware.GateFacts(n)), n)
+	if l.Starts = outcome.Starts; outcome.LeftOff != "" {
+		l.Notices = []loss.Notice{{Kind: leftOff, Text: strings.ReplaceAll(outcome.LeftOff, n.UUID, "NODE")}}
 	}
 	return l
 }

@@ -31,8 +31,14 @@ type Maintenance struct {
 func RoutineHold(nodes []*node.Node) (routine node.Hold) {
 	counts := map[node.Hold]int{}
 	for _, n := range nodes {
+		ofNode := map[node.Hold]int{}
 		for _, h := range n.Holds() {
-			counts[asShown(h)]++
+			ofNode[asShown(h)]++
+		}
+		for h, count := range ofNode {
+			if count == 1 { // otherwise one of them is somebody else's
+				counts[h]++
+			}
 		}
 	}
 
@@ -57,9 +63,9 @@ func CheckReason(reason string, nodes []*node.Node) error {
 }
 
 // Notices names the other holds of a node. A person is asked before the end of one that would not come back by itself.
-func (m Maintenance) Notices(n *node.Node, withReasons bool) (all []Notice) {
+func (m Maintenance) Notices(n *node.Node, caller node.Meta, withReasons bool) (all []Notice) {
 	refused := n.RefusesInBatch(m.Request) != nil
-	kept := n.HoldsAfter(m.Request)
+	kept := n.HoldsLeftBy(caller, m.Request)
 	for _, h := range n.Holds() {
 		stays := slices.Contains(kept, h)
 		h = asShown(h)
@@ -98,7 +104,7 @@ func (m Maintenance) means(h node.Hold) bool {
 
 // asShown reduces a hold to what a plan shows and compares.
 func asShown(h node.Hold) node.Hold {
-	h.Author = ""
+	h.Author, h.Project = "", ""
 	h.Reason = redact.URLSecrets(h.Reason)
 	return h
 }

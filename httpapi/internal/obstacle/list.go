@@ -37,7 +37,10 @@ func (v *Viewer) List(n *node.Node) List {
 	}
 	for i, o := range list.Obstacles {
 		if o.Kind == gate.Maintenance && o.Node == "" {
-			list.Obstacles[i].Causes = v.causes(n)
+			list.Obstacles[i].Causes = v.causes(n, n.Holds())
+		}
+		if o.Kind == gate.KeptOff && o.Node == "" {
+			list.Obstacles[i].Causes = v.causes(n, n.Stops())
 		}
 	}
 	if n.CleanUp().NeedsBMC() {

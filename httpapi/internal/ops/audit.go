@@ -29,6 +29,9 @@ type Sender struct {
 // clients share a user or have none.
 func (s *Site) MetaOf(from Sender, who policy.Principal, address string) node.Meta {
 	meta := node.Meta{By: from.User, Caller: fair.Caller(from.User, from.Via.Token, address), RequestID: from.GlobalID}
+	if !s.Keystone && !who.IsOperator() {
+		meta.Project = who.Project
+	}
 	if s.NameRequesters {
 		meta.Requester = node.Requester{User: cmp.Or(from.UserID, from.User), Project: cmp.Or(who.Project, who.Home.Project)}
 	}

@@ -48,6 +48,7 @@ type Site struct {
 	CommandWait    time.Duration
 	FailFlows      bool
 	NameRequesters bool
+	Keystone       bool // it authenticates the callers
 
 	installations limits.Turns[string] // by node UUID
 	patches       limits.Turns[string] // by path

@@ -19,16 +19,20 @@ import (
 const (
 	EvenIfInUseArg = "even_if_in_use"
 	RestoreHoldArg = "restore_hold" // it ends only the hold of a restore
+	AuthorArg      = "author"       // of the reason that ends, if several people have given it
 )
 
 // BeginMaintenance adds a reason for maintenance. suspect says that the machine may be in use.
 func (c Caller) BeginMaintenance(ctx context.Context, n *node.Node, reason string, suspect bool) error {
 	m := node.SetMaintenance{On: true, Reason: reason, Suspect: suspect}
 	if c.Meta.Batch {
-		m.Author = cmp.Or(c.From.User, "anonymous")
+		m.Author = c.Author()
 	}
 	return c.Command(ctx, n, m)
 }
+
+// Author names the caller in the holds that it sets.
+func (c Caller) Author() string { return cmp.Or(c.From.User, "anonymous") }
 
 // MaintenanceEnd returns the message for the body of a request that ends maintenance. It does not read the reason.
 func MaintenanceEnd(body []byte) node.SetMaintenance {
@@ -47,6 +51,7 @@ func (c Caller) EndMaintenance(ctx context.Context, n *node.Node, m node.SetMain
 	if err != nil {
 		return err
 	}
+	m.Only = n.OwnFirst(m.Only, c.Author())
 	if m.Only != nil {
 		c.Tell("ends", redact.URLs(cmp.Or(m.Only.Fault, strings.Join(m.Only.Texts, "; "))))
 	}

@@ -91,10 +91,11 @@ func (c Caller) update(ctx context.Context, n *node.Node, q Patch) (*node.Node, 
 	m.ResetInterfaces = q.ResetInterfaces
 	m.Enrolls = q.enrolls
 	if slices.Contains(m.Changed, "maintenance") && !m.Want.Maintenance {
-		m.Only, err = c.selectedReasons(n)
+		only, err := c.selectedReasons(n)
 		if err != nil {
 			return nil, err
 		}
+		m.Only = n.OwnFirst(only, c.Author())
 	}
 	m, err = c.switchDriver(n, m)
 	if err != nil {

@@ -4,6 +4,7 @@
 package ops
 
 import (
+	"cmp"
 	"context"
 	"slices"
 	"strconv"
@@ -25,7 +26,7 @@ var AllPowerTargets = append(slices.Clone(PowerTargets), node.PowerRestore)
 const BrokenUpdateArg = "allow_broken_update"
 
 // PowerArgs are the arguments of a power request besides its target.
-var PowerArgs = []string{"timeout", BrokenUpdateArg, KeepOffArg, ForceAfterArg}
+var PowerArgs = []string{"timeout", BrokenUpdateArg, KeepOffArg, ForceAfterArg, ReasonArg}
 
 // SetPower checks version and form, in the order of spec power.md section 1 rows 3 to 5; package node checks the rest.
 func (c Caller) SetPower(ctx context.Context, n *node.Node, target node.PowerState, args map[string]any) (err error) {
@@ -57,6 +58,13 @@ func (c Caller) SetPower(ctx context.Context, n *node.Node, target node.PowerSta
 		return err
 	}
 	if err := c.AllowStop(stop); err != nil {
+		return err
+	}
+	if stop.Restores {
+		return c.Restore(ctx, n, node.RestorePower{Reason: stop.Ends})
+	}
+	terms, err := c.SelectedBy()
+	if err := cmp.Or(err, RefusesStayedOff(n, target, terms)); err != nil {
 		return err
 	}
 	return c.Command(ctx, n, stop.Message(m))

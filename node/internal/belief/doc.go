@@ -13,7 +13,7 @@
 //	SyncFails              how many readings in a row have failed or differed         sync.go
 //	Overdue, MayGoOffTill  a command has failed, but may still take effect            late.go
 //	Copies                 a BMC may still hold a command, which may have succeeded   copies.go
-//	WantedPower            a machine in use should be on or off, and is not           wanted.go
+//	WantedPower            a machine should be on or off, and is not                  wanted.go
 //	OffWithParent          a child has lost its power with its parent                 parents.go
 //	Unread, Doubted        the record may be older than the machine                   stale.go
 //	Unproven               nobody has logged in at this address yet                   stale.go

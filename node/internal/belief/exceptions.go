@@ -57,7 +57,8 @@ func (r *reading) excusedDifference() (verdict Verdict, found bool) {
 		return Verdict{Action: Note, Reason: NewAddress}, true
 	}
 	if why := r.objection(); why != noReason {
-		if why == HarmsRelative && r.AfterGap { // it has lost its power, and somebody has to start it (P11)
+		lostPower := r.AfterGap || protection.Has(r.obstacles, gate.KeptOff)
+		if why == HarmsRelative && lostPower { // it has lost its power, and somebody has to start it (P11)
 			rememberRunning(r.n)
 		}
 		return r.believe(why), true
@@ -76,7 +77,7 @@ func (r *reading) explanation() Reason {
 		return NothingRecorded
 	case arrivesLate(r.env, n, r.State):
 		return LateCommand // the sync never undoes a request
-	case r.State == node.PowerOn && n.WantedPower == node.PowerOn:
+	case r.State == node.PowerOn && n.WantedPower == node.PowerOn && n.KeptOff == nil:
 		return BackAfterOutage // it ran before, and its firmware or a person has started it again
 	case r.State == node.PowerOff && n.WantedPower == node.PowerOff:
 		return OffAsAsked // the request has failed, so somebody may have pressed the button

@@ -13,7 +13,9 @@ func Restored(n *node.Node) {
 	n.Unread = true
 	n.Doubted = false
 	n.Overdue = nil
-	n.WantedPower = ""
+	if n.KeptOff == nil { // a stop goes on, and its restore needs that
+		n.WantedPower = ""
+	}
 	ForgetSelfOffs(n)
 	ResetRetries(n)
 }

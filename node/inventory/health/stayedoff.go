@@ -5,10 +5,10 @@ package health
 
 import "ferrite/node"
 
-// stayedOff is the fault of a machine in use that has not come back from a power failure (P11).
+// stayedOff is the fault of a machine in use that has not come back from a power failure (P11) or an emergency stop (P15).
 var stayedOff = Fault{
-	ID: "off", Kind: Machine, Condition: "in use, but stayed off after a power failure", Severity: node.HealthCritical,
-	Text: `It was running before. Start all such machines with "ferrite node power on --select stayed_off=true --wave-size 10 --interval 10s". ` +
+	ID: "off", Kind: Machine, Condition: "in use, but stayed off", Severity: node.HealthCritical,
+	Text: `It ran before a power failure or an emergency stop. Start all such machines with "ferrite node power on --select stayed_off=true --wave-size 10 --interval 10s". ` +
 		`To leave this one off, request a power off.`,
 }
 

@@ -32,8 +32,8 @@ type Field struct {
 	count     func(*node.Node) int // 0 = unset
 	component string               // whose firmware version it is
 
-	// part returns a piece of text that a term may name in place of the whole; "" = the node has none.
-	part func(*node.Node) string
+	// parts returns the pieces of text that a term may name in place of the whole.
+	parts func(*node.Node) []string
 
 	many      bool // its value is a list, also when it has one item
 	isMember  bool // of extra or properties, so it may hold a number

@@ -61,16 +61,16 @@ var fields = []Field{
 	{Name: "instance_uuid", Title: "Instance UUID", text: func(n *node.Node) string { return strings.ToLower(n.InstanceUUID) }, normalize: strings.ToLower},
 	{Name: "erased_at", Title: "Erased", text: erasedAt, isTime: true},
 
-	{Name: "maintenance", Title: "Maintenance", InAnsible: true, text: func(n *node.Node) string { return strconv.FormatBool(n.Maintenance) }, normalize: strings.ToLower, allowed: truths},
+	{Name: "maintenance", Title: "Maintenance", InAnsible: true, text: func(n *node.Node) string { return strconv.FormatBool(n.ShownMaintenance()) }, normalize: strings.ToLower, allowed: truths},
 	{
 		Name: reasonField, Title: "Maintenance reason",
-		text: func(n *node.Node) string { return redact.URLSecrets(n.MaintenanceReason) },
-		part: func(n *node.Node) string { return redact.URLSecrets(n.LatestOwnReason()) },
+		text:  func(n *node.Node) string { return redact.URLSecrets(n.ShownMaintenanceReason()) },
+		parts: latestOwnReason,
 	},
 	{Name: "fault", Title: "Fault", text: func(n *node.Node) string { return n.Fault }, allowed: faults},
 	{Name: "stayed_off", Title: "Stayed off", text: func(n *node.Node) string { return strconv.FormatBool(n.StayedOff()) }, normalize: strings.ToLower, allowed: truths},
 	{Name: "kept_off", Title: "Kept off", text: func(n *node.Node) string { return strconv.FormatBool(n.KeptOff != nil) }, normalize: strings.ToLower, allowed: truths},
-	{Name: "kept_off_reason", Title: "Why kept off", text: keptOffReason},
+	{Name: "kept_off_reason", Title: "Why kept off", text: (*node.Node).StopReason, parts: func(n *node.Node) []string { return node.StopReasons(n) }},
 	{Name: "restore_hold", Title: "Held by a restore", text: func(n *node.Node) string { return string(n.RestoreHold()) }, allowed: restoreHolds},
 	{Name: "last_error", Title: "Last error", Rule: "node:get:last_error", text: func(n *node.Node) string { return redact.URLSecrets(n.LastError) }},
 	{Name: "target_provision_state", Title: "Target state", text: func(n *node.Node) string { return string(n.TargetProvisionState) }, allowed: append(states(), "")},
@@ -106,11 +106,11 @@ func erasedAt(n *node.Node) string {
 	return ""
 }
 
-func keptOffReason(n *node.Node) string {
-	if n.KeptOff == nil {
-		return ""
+func latestOwnReason(n *node.Node) []string {
+	if reason := n.LatestOwnReason(); reason != "" {
+		return []string{redact.URLSecrets(reason)}
 	}
-	return redact.URLSecrets(n.KeptOff.Reason)
+	return nil
 }
 
 func states() (all []string) {

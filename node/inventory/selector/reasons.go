@@ -63,3 +63,8 @@ func (s *Selector) namedReasons(n *node.Node) *node.Reasons {
 	}
 	return n.ReasonsWhere(fitsAll)
 }
+
+// WantsStayedOff reports whether the selector chooses machines because they have stayed off.
+func (s *Selector) WantsStayedOff() bool {
+	return slices.ContainsFunc(s.terms, func(t term) bool { return t.Name == "stayed_off" && t.equals("true") != t.excludes() })
+}

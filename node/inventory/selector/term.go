@@ -126,9 +126,8 @@ func (t *term) holds(n *node.Node) bool {
 // finds is holds with != read as =.
 func (t *term) finds(n *node.Node) bool {
 	switch {
-	case t.part != nil:
-		whole := t.text(n)
-		return t.equals(whole) || t.equals(cmp.Or(t.part(n), whole))
+	case t.parts != nil:
+		return t.equals(t.text(n)) || slices.ContainsFunc(t.parts(n), t.equals)
 	case t.time != "":
 		return t.text(n) != "" && t.accepts(cmp.Compare(t.text(n), t.time))
 	case t.text != nil:

@@ -20,7 +20,7 @@ var Nodes = newTable("node", []string{"driver"},
 	moment("updated_at", func(x *node.Node) *time.Time { return &x.UpdatedAt }),
 	text("name", 255, func(x *node.Node) *string { return &x.Name }).since(5).editable().short(),
 	text("instance_uuid", 36, func(x *node.Node) *string { return &x.InstanceUUID }).check(checkUUID("instance_uuid")).caseless(func(x *node.Node) *string { return &x.InstanceUUID }).editable().short(),
-	boolean("maintenance", false, func(x *node.Node) *bool { return &x.Maintenance }).editable().short(),
+	maintenance().editable().short(),
 	shownText("power_state", (*node.Node).ShownPower).short(),
 	provisionState("provision_state", func(x *node.Node) *node.State { return &x.ProvisionState }).short(),
 	maybe("automated_clean", func(x *node.Node) **bool { return &x.AutomatedClean }).since(47).editable(),
@@ -50,7 +50,7 @@ var Nodes = newTable("node", []string{"driver"},
 	text("instance_name", 255, func(x *node.Node) *string { return &x.InstanceName }).since(104).editable(),
 	text("last_error", 0, func(x *node.Node) *string { return &x.LastError }),
 	text("lessee", 255, func(x *node.Node) *string { return &x.Lessee }).since(65).editable(),
-	text("maintenance_reason", 0, func(x *node.Node) *string { return &x.MaintenanceReason }).put(),
+	maintenanceReason().put(),
 	iface("management", 31),
 	object("network_data", false, func(x *node.Node) *map[string]any { return &x.NetworkData }).check(checkNetworkData).since(66).editable(),
 	iface("network", 20),
@@ -106,6 +106,21 @@ var States = newTable("states", nil,
 func shownText[S ~string](name string, get func(*node.Node) S) Field[node.Node] {
 	write := func(b []byte, _ *View, x *node.Node) []byte { return appendNullable(b, get(x)) }
 	return computed(name, "string or null", write).sorted(func(x *node.Node) string { return string(get(x)) })
+}
+
+// maintenance sets the record's flag, and shows an emergency stop too.
+func maintenance() Field[node.Node] {
+	f := boolean("maintenance", false, func(x *node.Node) *bool { return &x.Maintenance })
+	f.Append = func(b []byte, _ *View, x *node.Node) []byte { return appendBool(b, x.ShownMaintenance()) }
+	f.Compare = func(a, b *node.Node) int { return compareBool(a.ShownMaintenance(), b.ShownMaintenance()) }
+	return f
+}
+
+func maintenanceReason() Field[node.Node] {
+	f := text("maintenance_reason", 0, func(x *node.Node) *string { return &x.MaintenanceReason })
+	f.str = (*node.Node).ShownMaintenanceReason
+	f.Append = func(b []byte, _ *View, x *node.Node) []byte { return appendNullable(b, f.str(x)) }
+	return f
 }
 
 func nodeID(x *node.Node) string { return x.UUID }

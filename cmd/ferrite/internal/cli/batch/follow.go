@@ -83,6 +83,9 @@ func (m *Runner) followJob(ctx context.Context, id string, names []string, resul
 		switch n := byName[name]; {
 		case n == nil:
 			results.skip("renamed or no longer selected when the job was created", name)
+		case n.Code == errcode.LeftOff && m.job.operation.Ended != nil:
+			end, err := m.job.operation.Ended(name, false, jobNodeError(n))
+			results.add(name, end, err)
 		case n.State == "skipped" && interrupted:
 			results.skip(neverAsked, name)
 		case n.State == "skipped" && m.job.failure != nil:

@@ -61,6 +61,9 @@ func (m *Runner) BindJob(c *cobra.Command) {
 // Narrow adds field terms to the user's selector. They are checked when a node has its turn (J5).
 func (m *Runner) Narrow(terms string) { m.job.ownTerms = terms }
 
+// FieldTerms returns the field terms of --select; "" = it has none.
+func (m *Runner) FieldTerms() string { return m.job.fieldTerms }
+
 // ReasonTerms returns the terms of --select that name a reason for maintenance, or else a fault; "" = it has none.
 func (m *Runner) ReasonTerms() string { return m.job.reasonTerms() }
 
@@ -151,6 +154,9 @@ func (m *Runner) asJob(c *cobra.Command, names []string, results *outcomes, mete
 	return true, nil
 }
 
+// refusedAsAWhole has the codes of the refusals that single requests must not get around.
+var refusedAsAWhole = []string{errcode.InUseExceeded, errcode.NoInterval, errcode.SeveralReasons}
+
 // startJob returns neither a job nor an error if the caller should fall back to single requests.
 func (m *Runner) startJob(ctx context.Context, names []string) (*client.Job, error) {
 	j := &m.job
@@ -172,7 +178,7 @@ func (m *Runner) startJob(ctx context.Context, names []string) (*client.Job, err
 		return job, nil
 	case mayHaveStarted(err):
 		return nil, fmt.Errorf("%w; the job may have started: see \"ferrite job show %s\" before trying again", cmdutil.Explain(err, m.API), q.UUID)
-	case client.CodeOf(err) == errcode.InUseExceeded, client.CodeOf(err) == errcode.NoInterval: // single requests must not get around that
+	case slices.Contains(refusedAsAWhole, client.CodeOf(err)), q.Target == client.PowerRestore && client.CodeOf(err) == errcode.UnknownReason:
 		return nil, ExplainJob(err, m.API)
 	case j.operation.Job != nil && !m.InsistsOnJob():
 		return nil, nil

@@ -22,6 +22,11 @@ func ObstacleLines(obstacles []client.Obstacle) string {
 		}
 		fmt.Fprintf(&b, "  %s\n", ui.Plain(title))
 		fmt.Fprintf(&b, "    %s\n", ui.Plain(o.Reason))
+		for _, c := range o.Causes {
+			if c.Author != "" && (len(o.Causes) > 1 || !c.Since.IsZero()) {
+				fmt.Fprintf(&b, "      %s: %q\n", ui.Plain(c.Author), c.Reason)
+			}
+		}
 		fmt.Fprintf(&b, "    %s\n", ui.Plain(o.Ends))
 		if o.Command != "" {
 			fmt.Fprintf(&b, "    $ %s\n", ui.Plain(o.Command))

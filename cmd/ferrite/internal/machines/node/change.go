@@ -55,6 +55,9 @@ The exit code is 1 if any node failed.` + batch.JobHelp,
 				return err
 			}
 			verb, names, err := m.VerbAndNodes(c, args, slices.Sorted(maps.Keys(powerVerbs)))
+			if err != nil && stop.keepOff != "" {
+				return nothingStopped(err)
+			}
 			if err != nil {
 				return err
 			}
@@ -68,6 +71,7 @@ The exit code is 1 if any node failed.` + batch.JobHelp,
 			if len(names) > 1 {
 				api = api.InBatch()
 			}
+			api = api.SelectedBy(m.FieldTerms())
 			job := client.JobRequest{Verb: "power", Target: string(v.ask)}
 			send := func(ctx context.Context, name string) error { return api.SetPower(ctx, name, v.ask, 0) }
 			if shutdown := stop.shutdown(v.ask); stop != (stopFlags{}) {

@@ -5,6 +5,8 @@ package node
 
 import (
 	"context"
+	"fmt"
+	"net/http"
 	"strings"
 	"time"
 	"unicode/utf8"
@@ -75,42 +77,69 @@ func acceptedOnly(m *batch.Runner, send func(context.Context, string) error) fun
 	}
 }
 
+// nothingStopped completes the error of an emergency stop that has failed before it reached a node.
+func nothingStopped(err error) error {
+	if client.Status(err) != http.StatusServiceUnavailable {
+		return err
+	}
+	return fmt.Errorf("no machine was stopped: %w\nRepeat the command once most conductors run. If that takes too long, use the BMCs: see POWER-CUT.md", err)
+}
+
 func newPowerRestore(a *cmdutil.API) *cobra.Command {
 	m := &batch.Runner{API: a}
+	var reason string
 	c := &cobra.Command{
 		Use: "restore TARGETS...", Short: "End --keep-off, and start the machines that ran",
 		Long: `End --keep-off, and start the machines that ran, at the pace of a power-on. It runs as a job, waits for its end,
-and needs the system scope.
+and needs the system scope. If the machines are kept off for different reasons, --reason names the one that ends.
 
-Machines in maintenance, and those whose work was interrupted, are left off and listed with the next step. Their protection
-ends too. The exit code is 1 if any start failed.`,
-		Example: "  ferrite node power restore --select kept_off=true\n" +
+A machine that was switched off during the stop stays off. So do those in maintenance, and those whose work was interrupted:
+they are listed with the next step, and are no longer kept off. The exit code is 1 if any start failed. Repeat the command
+to try those again.`,
+		Example: "  ferrite node power restore --select kept_off=true --reason 'cooling failure'\n" +
 			"  ferrite node power restore 'r07n[01-20]' --wave-size 5 --interval 30s",
 		RunE: a.Run(func(c *cobra.Command, api *client.Client, args []string) error {
+			if c.Flags().Changed("reason") && strings.TrimSpace(reason) == "" {
+				return cmdutil.Usagef("--reason is empty: wanted the text of the stop that ends")
+			}
 			names, err := m.Nodes(c, args)
 			if err != nil {
 				return err
 			}
-			m.OfferJob(api, client.JobRequest{Verb: "power", Target: client.PowerRestore}, string(node.PowerOn))
-			if !m.DryRun() {
-				m.PreferJob(restored)
+			job, send := client.JobRequest{Verb: "power", Target: client.PowerRestore}, api.RestorePower
+			if reason != "" {
+				job.Args = map[string]any{"reason": reason}
+				send = func(ctx context.Context, name string) error { return api.EndStop(ctx, name, reason) }
 			}
-			return m.Run(c, "power restore", names, acceptedOnly(m, api.RestorePower))
+			m.OfferJob(api, job, string(node.PowerOn))
+			if !m.DryRun() {
+				m.PreferJob(restored(reason))
+			}
+			return m.Run(c, "power restore", names, acceptedOnly(m, send))
 		}),
 	}
+	c.Flags().StringVar(&reason, "reason", "", "end only the stop with this `text`; a machine that has another stays off")
+	c.Flags().Bool("wait", true, "wait until it is done, which a restore always does without --detach")
 	m.Bind(c)
 	m.BindJob(c)
 	return c
 }
 
-// restored words the result of one node.
-func restored(_ string, unchanged bool, err error) (string, error) {
-	switch {
-	case unchanged:
-		return "not kept off", nil
-	case errcode.Marked(err) == errcode.LeftOff:
-		return batch.WithNote("left off", err.Error()), nil
-	default:
-		return string(node.PowerOn), err
+// restored returns what words the result of one node.
+func restored(reason string) func(string, bool, error) (string, error) {
+	return func(_ string, unchanged bool, err error) (string, error) {
+		isNote := client.Status(err) == 0 // a refusal may have the same code
+		switch {
+		case unchanged && reason != "":
+			return "not kept off for this reason", nil
+		case unchanged:
+			return "not kept off", nil
+		case isNote && errcode.Marked(err) == errcode.KeptOff:
+			return batch.WithNote("still kept off", err.Error()), nil
+		case errcode.Marked(err) == errcode.LeftOff:
+			return batch.WithNote("left off", err.Error()), nil
+		default:
+			return string(node.PowerOn), err
+		}
 	}
 }

@@ -1,0 +1,77 @@
+// Copyright 2026 The Ferrite Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package rules
+
+import (
+	"fmt"
+
+	"ferrite/internal/errcode"
+	"ferrite/node"
+	"ferrite/node/protection"
+)
+
+// onRestorePower ends the stops with one reason. After the last one, and when it is repeated, it starts what is meant to run (P15).
+func (s *step) onRestorePower(m node.RestorePower) (node.Decision, error) {
+	n := s.n
+	if err := refusesRestore(n, m); err != nil {
+		return node.Decision{}, err
+	}
+	if len(n.StopsAfter(m.Reason)) > 0 {
+		if !n.HasStop(m.Reason) {
+			return node.Decision{}, nil
+		}
+		n.EndStops(m.Reason)
+		s.history("conductor", fmt.Sprintf("The stop for %q was ended by %s. The machine stays kept off for %s.", m.Reason, by(s.env.Meta.By), n.QuotedStops()), false)
+		return s.commit()
+	}
+
+	outcome := protection.AfterRestore(&s.env.Facts, n)
+	switch {
+	case outcome.AwaitsParent:
+		return node.Decision{}, node.Refuse(m.MsgName(), n, node.Conflict, "The machine has its power from a parent that is kept off. Restore that first.").
+			WithCode(errcode.KeptOff)
+	case n.KeptOff != nil:
+		n.EndStops(m.Reason)
+		s.history("conductor", fmt.Sprintf("The machine is no longer kept off, by request of %s.", by(s.env.Meta.By)), false)
+	case outcome == protection.Restore{}, n.TargetPowerState == node.PowerOn:
+		return node.Decision{}, nil
+	}
+
+	n.DropError(node.NoteLeftOff)
+	n.DropError(node.NoteNotRestored)
+	if outcome.Starts {
+		return s.startAgain(m.MsgName())
+	}
+	if outcome.LeftOff != "" {
+		n.SetError(node.NoteLeftOff, outcome.LeftOff)
+	}
+	return s.commit()
+}
+
+func refusesRestore(n *node.Node, m node.RestorePower) error {
+	for _, h := range n.Stops() {
+		if h.EndedBy(m.Reason) && !m.Asked.IsZero() && h.Since.After(m.Asked) {
+			return node.Refuse(m.MsgName(), n, node.Conflict,
+				`The machine stays off, because it was stopped again after this restore began (%q). To end that stop, repeat the restore.`, h.Reason)
+		}
+	}
+	return node.RefusesRestore(m.Reason, n)
+}
+
+// startAgain begins the power-on of a restore. A power-off that is still under way ends for it.
+func (s *step) startAgain(op string) (node.Decision, error) {
+	n := s.n
+	if n.TargetPowerState == node.PowerOff && switchesOff(n.Intent) {
+		s.dropPowerAction("the machine is restored")
+	} else if err := s.locked(op); err != nil {
+		return node.Decision{}, err
+	}
+	if why := s.env.Facts.PowerInvalid; why != "" {
+		s.failWith(node.NoteNotRestored, "conductor", why)
+		return s.commit()
+	}
+	s.openPower(node.PowerOn, 0, false)
+	n.Intent.Restores = true
+	return s.commit()
+}
