@@ -26,7 +26,7 @@ const (
 	NoteWriteWait                        // P12: a power cut waits for a firmware write
 	NoteGaveUp                           // the power sync has used up its retries; from cluster version 6 on
 	NoteLeftOff                          // P15: RestorePower has skipped the machine
-	NoteNotRestored                      // P15: its power-on has failed
+	NoteNotRestored                      // P15: its power-on has failed, or it was skipped in a failed state that no stop has caused
 )
 
 // ErrorNote describes the note with which last_error begins. It means nothing while last_error is empty.

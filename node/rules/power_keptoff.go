@@ -195,6 +195,9 @@ func (s *step) interruptFlow() (node.Decision, error) {
 	if done, answered := s.msg.(node.Done); !answered || done.NotBegun { // otherwise the phase has reported its end
 		s.endPowerNotice()
 	}
+	if n.Intent != nil && n.Intent.IsPowerAction() { // it has prepared a start while the flow was waiting
+		s.dropPowerAction("the machine is kept off")
+	}
 	why := fmt.Sprintf("because an operator keeps the machine off (%q)", n.StopReason())
 	if _, mayFail := node.Next(n.ProvisionState, "fail"); mayFail {
 		return s.failFlow(node.Unsupported, "%s was interrupted, %s.", cmp.Or(n.ProvisionState.Flow().Title, "Verification"), why)

@@ -26,7 +26,10 @@ func (s *step) onRestorePower(m node.RestorePower) (node.Decision, error) {
 		return s.commit()
 	}
 
-	outcome := protection.AfterRestore(&s.env.Facts, n)
+	outcome, note := protection.AfterRestore(&s.env.Facts, n), node.NoteLeftOff
+	if hasFailed(n) && !n.InterruptedByStop() { // in such a state, that note would say that a stop has failed the flow
+		note = node.NoteNotRestored
+	}
 	switch {
 	case outcome.AwaitsParent:
 		return node.Decision{}, node.Refuse(m.MsgName(), n, node.Conflict, "The machine has its power from a parent that is kept off. Restore that first.").
@@ -44,7 +47,7 @@ func (s *step) onRestorePower(m node.RestorePower) (node.Decision, error) {
 		return s.startAgain(m.MsgName())
 	}
 	if outcome.LeftOff != "" {
-		n.SetError(node.NoteLeftOff, outcome.LeftOff)
+		n.SetError(note, outcome.LeftOff)
 	}
 	return s.commit()
 }

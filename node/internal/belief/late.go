@@ -55,7 +55,7 @@ func forgetExpired(env *node.Env, n *node.Node) {
 		return
 	}
 	n.MayGoOffTill = time.Time{}
-	if n.PowerState == node.PowerOn {
+	if n.PowerState == node.PowerOn && n.KeptOff == nil { // a stop has yet to switch it off (P15)
 		n.WantedPower = ""
 	}
 }

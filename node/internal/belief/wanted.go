@@ -36,6 +36,8 @@ func settleWanted(old, n *node.Node) {
 	switch {
 	case old.InUse() && !n.InUse():
 		n.WantedPower = ""
+	case old.InterruptedByStop() && !n.InterruptedByStop(): // it was only listed, and no restore may start it (P15)
+		n.WantedPower = ""
 	case n.KeptOff != nil: // its own power-offs and its maintenance mean nothing
 	case n.InFlow(), asksOff(n):
 		n.WantedPower = ""
