@@ -133,6 +133,24 @@ func TestAStopOvertakesAStart(t *testing.T) {
 	})
 }
 
+func TestALateStartGetsNoTimeToShutDown(t *testing.T) { // S27
+	onBothProtocols(t, func(r *guardRig, name string, machine *sim.BMC) {
+		r.awaitPower(name, node.PowerOff)
+		require.NoError(r.t, machine.SetFault(sim.NoShutdown)) // as in its self-test
+		machine.HoldNext("power on", heldFor)
+		asked := time.Now()
+		r.awaitPower(name, node.PowerOn) // IPMI repeats it, and Redfish fails
+		machine.SetPower(false)
+		boots := machine.Condition().Boots
+
+		require.NoError(r.t, newJobUser(r.t, r.c).ShutDown(r.t.Context(), name, client.Shutdown{Soft: true, ForceAfter: 10 * time.Minute, KeepOff: "no cooling"}))
+		time.Sleep(heldFor + 20*time.Second - time.Since(asked))
+
+		assert.Equal(r.t, boots+1, machine.Condition().Boots, "the held command starts it")
+		assert.False(r.t, machine.Power())
+	})
+}
+
 func TestAStopCutsNoFirmwareWrite(t *testing.T) { // S17
 	for _, after := range []time.Duration{0, time.Second, 5 * time.Second, 20 * time.Second, time.Minute} {
 		t.Run(after.String(), func(t *testing.T) {

@@ -95,6 +95,9 @@ func (o *Op) endAmongCopies(d *bmc.Driver, first *node.Effect, end time.Time, do
 	for isOff() && o.startsBefore(d, end) {
 		o.copies.landed()
 		e.Again, e.Grace = false, 0
+		if o.n.Intent.Forces { // it has no system yet that could heed the button
+			e.Act = node.PowerOff
+		}
 		*done, finished = o.drivePower(e)
 		done.Already = false
 	}
