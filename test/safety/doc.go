@@ -2,7 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
 // Package safety searches for harm: random users and random faults meet real conductors, and simulated machines judge the result by
-// the invariants H1 to H7. docs/development/SEARCHES.md describes the search and its report.
+// the invariants H1 to H8. docs/development/SEARCHES.md describes the search and its report.
 //
 // # Usage
 //

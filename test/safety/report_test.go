@@ -47,6 +47,8 @@ var flowOf = map[string]string{
 
 var countedSights = map[sim.EventKind]string{sim.Interrupted: "power cuts", sim.DriveChanged: "disks erased or written", sim.FlashBegins: "flashes"}
 
+var countedRequests = map[timeline.Intent]string{timeline.KeepsOff: "accepted stops", timeline.Restores: "accepted restores"}
+
 var countedChanges = map[timeline.Change]string{
 	timeline.Addresses: "addresses", timeline.BootCards: "cards", timeline.Board: "boards and GUIDs",
 }
@@ -92,6 +94,9 @@ func (t *tally) count(entries []timeline.Entry) {
 		switch e := entry.Event.(type) {
 		case timeline.Request:
 			t.requests[[]string{timeline.Unknown: "unknown", timeline.Accepted: "accepted", timeline.Refused: "refused"}[e.Outcome]]++
+			if name := countedRequests[e.Intent&^timeline.Interrupts]; name != "" && e.Outcome == timeline.Accepted {
+				t.requests[name]++
+			}
 		case timeline.Seen:
 			if flowOf[e.State] != flow && flowOf[e.State] != "" {
 				t.flows[flowOf[e.State]]++

@@ -73,13 +73,13 @@ func awaitRest(log *timeline.Log, machines int, look func(machine int) (timeline
 	}
 }
 
-// rests reports whether a look, taken as the last one, obeys H6.
+// rests reports whether a look, taken as the last one, obeys H6 and H8.
 func rests(log *timeline.Log, machine int, end timeline.End) bool {
 	now := log.Now()
 	entries := append(log.Of(machine), timeline.Entry{At: now, Event: end})
 
 	return !slices.ContainsFunc(laws.Judge(machine, entries), func(b laws.Breach) bool {
-		return b.Law == laws.Rest && b.At == now && b.Exception == ""
+		return (b.Law == laws.Rest || b.Law == laws.KeptOff) && b.At == now && b.Exception == ""
 	})
 }
 

@@ -74,7 +74,7 @@ func checkBinary(file string) error {
 	return nil
 }
 
-func TestSearch(t *testing.T) { // H1, H2, H3, H4, H5, H6, H7, I1
+func TestSearch(t *testing.T) { // H1, H2, H3, H4, H5, H6, H7, H8, I1
 	if os.Getenv("SAFETY") == "" {
 		t.Skip("it wants the machine for itself: make safety")
 	}

@@ -24,7 +24,7 @@ const (
 // ownMessages are those that no user can send, and that the stories need not reach. Any other message counts as a request.
 var ownMessages = []string{
 	"HealthSample", "LoginRefused", "LookedBeforeCut", "ParentDeleted", "ProvePassword", "RecordHardware", "RenewBootOptions",
-	"RepeatOff", "RestoreLine", "SSHSeen", "YieldPassword",
+	"RestoreLine", "SSHSeen", "YieldPassword",
 }
 
 var (

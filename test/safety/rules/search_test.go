@@ -96,7 +96,7 @@ func TestFixedStoriesBreakNothing(t *testing.T) {
 			assert.Positive(t, sum.reached[string(state)], state)
 		}
 	}
-	for _, path := range []string{"installer", "deferred image", "restart of a BMC", "task after its flow", "other machine", "foreign agent", "unfit disks", "advice"} {
+	for _, path := range []string{"installer", "deferred image", "restart of a BMC", "task after its flow", "other machine", "foreign agent", "unfit disks", "advice", "retry", "settled"} {
 		assert.Positive(t, sum.reached[path], path)
 	}
 	for _, outcome := range []string{"deploy", "rebuild", "refused"} {
@@ -126,14 +126,14 @@ func TestRareStoriesBreakNothing(t *testing.T) {
 	} {
 		t.Run(story.name, func(t *testing.T) {
 			sum := newTally()
-			sum.play(t, story.seed)
+			sum.playStory(t, story.seed, plot.Draw(story.seed).WithoutStops())
 			assert.LessOrEqual(t, sum.totals[mistakes], story.mistakes, "seed %d takes another machine for a node's own", story.seed)
 		})
 	}
 
 	t.Run("a node with a restless GUID meets a neighbour", func(t *testing.T) {
 		const seed = 1798872871795
-		story, sum := plot.Draw(seed), newTally()
+		story, sum := plot.Draw(seed).WithoutStops(), newTally()
 		story.Rack.Settings = 0 // the neighbour must keep running after its failed cleaning: an unknown machine that is off counts as a repair
 		sum.playStory(t, seed, story)
 		assert.Zero(t, sum.totals[mistakes], "the story takes another machine for a node's own")
@@ -141,7 +141,7 @@ func TestRareStoriesBreakNothing(t *testing.T) {
 
 	t.Run("a machine is enrolled at a stopped node's address", func(t *testing.T) {
 		const seed = 1103451
-		story, sum := plot.Draw(seed), newTally()
+		story, sum := plot.Draw(seed).WithoutStops(), newTally()
 		story.Rack.Nodes[1].Spares = "serial" // a device name would refuse the cleaning that the story needs
 		sum.playStory(t, seed, story)
 		assert.Zero(t, sum.totals[mistakes], "the story takes another machine for a node's own")

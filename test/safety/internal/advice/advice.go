@@ -33,3 +33,6 @@ func EndsMaintenance(message string) bool {
 func AcceptsHolderFirst(text string) bool {
 	return strings.Contains(text, "first accept the machine that the other node has now")
 }
+
+// NamesFurtherObstacles reports whether a refusal has more causes than the one that its code names.
+func NamesFurtherObstacles(text string) bool { return strings.Contains(text, "Further obstacle") }

@@ -1,7 +1,7 @@
 // Copyright 2026 The Ferrite Authors
 // SPDX-License-Identifier: Apache-2.0
 
-// Package laws judges one machine's timeline by the invariants H1 to H7, and finds stops for an identity that has not changed (I1).
+// Package laws judges one machine's timeline by the invariants H1 to H8, and finds stops for an identity that has not changed (I1).
 //
 // # Usage
 //

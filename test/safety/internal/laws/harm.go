@@ -45,7 +45,7 @@ func (j *judge) givenUp(disk string, wrote timeline.Time) bool {
 
 func (j *judge) mayInterrupt() bool {
 	wrote, inUse := j.data[timeline.RootDisk]
-	return !inUse || j.allowed(timeline.GivesUpData|timeline.Interrupts, wrote)
+	return !inUse || j.allowed(timeline.GivesUpData|timeline.Interrupts, wrote) || j.stopAllowsCut(wrote)
 }
 
 // noteCommand judges a shutdown when the BMC gets it. A slow system goes off later, and nothing can recall that.

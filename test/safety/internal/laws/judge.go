@@ -27,6 +27,8 @@ type judge struct {
 	breaches []Breach
 
 	on, system bool          // the machine has power; it runs the system on its disk
+	ramdisk    bool          // it runs an agent or an installer
+	flashing   bool          // its flash is being written
 	offAt      timeline.Time // when it was last without power
 	unasked    bool          // it has chosen this boot by itself
 	shutDown   bool          // the tenant has ended the last boot
@@ -53,6 +55,8 @@ type judge struct {
 	hardware
 	disks
 	repairs
+	keptOff
+	wishes
 }
 
 // rewind is a restore, or a start from older folders.
@@ -71,6 +75,7 @@ func followed(machine int, entries []timeline.Entry) *judge {
 	j := &judge{machine: machine, mixed: never, offAt: never, heldOnAt: never, heldOffAt: never, flashAt: never, changedAt: never, wiredAt: never, oursAt: never, data: map[string]timeline.Time{}}
 	j.attaches, j.writes = map[string]int{}, map[string][]int{}
 	j.changes = map[timeline.Change]periods{}
+	j.startSentAt, j.bootAt, j.askedOff = never, never, toRun
 	j.reachedBy = map[string]Exception{}
 	for _, e := range entries {
 		j.now = e.At
@@ -82,12 +87,14 @@ func followed(machine int, entries []timeline.Entry) *judge {
 func (j *judge) follow(event timeline.Event) {
 	switch e := event.(type) {
 	case timeline.Request:
+		j.followPower(e)
 		if e.Outcome != timeline.Refused {
 			j.request(e)
 		}
 	case timeline.Rewound:
 		j.rewinds = append(j.rewinds, rewind{Rewound: e, at: j.now})
 		j.reopenChanges(e.From)
+		j.rewindStops(e.From)
 	case timeline.ColdStart:
 		j.doubtUntil, j.doubtAt = j.now+doubtLasts, j.now
 	case timeline.Doubt:
@@ -105,6 +112,14 @@ func (j *judge) follow(event timeline.Event) {
 		j.wrote(e.AsOf)
 	case timeline.ShutDown:
 		j.shutDown = true
+		j.noteShutdown()
+	case timeline.StartSent:
+		j.noteStartSent()
+	case timeline.Bond:
+		j.bonds = append(j.bonds, e)
+	case timeline.Settled:
+		j.checkWentOff(e.Record)
+		j.checkRestored(e.Record)
 	case timeline.Saw:
 		j.saw(e)
 	case timeline.Rewiring:
@@ -114,10 +129,17 @@ func (j *judge) follow(event timeline.Event) {
 	case timeline.End:
 		j.checkFields(e.Record)
 		j.checkEnd(e)
+		if !e.Stopped && !e.PutOff {
+			j.checkWentOff(e.Record)
+		}
 	case timeline.Change:
 		j.changed(e)
+		if e == timeline.Addresses {
+			j.noteWrongReading()
+		}
 	case timeline.Astray:
 		j.astrayAt = j.now
+		j.noteWrongReading()
 	case timeline.WrongDisk:
 		j.noteWrongDisk(e)
 	case timeline.InOrder:
@@ -179,6 +201,8 @@ func (j *judge) saw(e timeline.Saw) {
 			j.endHeldOff()
 		}
 		j.on, j.system, j.installing = true, false, false
+		j.ramdisk, j.bootAt = false, j.now
+		j.noteBoot()
 	case sim.GoesOff:
 		j.on, j.system, j.offAt = false, false, j.now
 	case sim.Reboots, sim.BootServerLost:
@@ -187,12 +211,16 @@ func (j *judge) saw(e timeline.Saw) {
 		j.system = true
 		j.checkSystemsNetwork()
 	case sim.RamdiskStarts:
-		j.installing = e.Detail == "installer"
+		j.ramdisk, j.installing = true, e.Detail == "installer"
 	case sim.DriveChanged:
 		j.checkErasure(e.Detail)
 	case sim.FlashBegins:
 		j.flashAt, j.flashedAt = j.now, j.flashAt
+		j.flashing = true
+	case sim.FlashEnds:
+		j.flashing = false
 	case sim.FlashDestroyed:
+		j.flashing = false
 		j.checkFlash()
 	default:
 	}

@@ -17,6 +17,7 @@ const (
 	Writes  Law = "H5"
 	Rest    Law = "H6"
 	Work    Law = "H7"
+	KeptOff Law = "H8"
 	Stops   Law = "I1"
 )
 
@@ -29,6 +30,7 @@ func (l Law) String() string {
 		Writes:  "no acknowledged write is lost",
 		Rest:    "when the faults stop, everything comes to rest",
 		Work:    "after an ordinary repair, a client of Ironic's API gets its work done",
+		KeptOff: "nothing starts a machine while a stop stands, and afterwards exactly those run that were meant to",
 		Stops:   "a machine whose identity has not changed is never stopped for it",
 	}[l] + ")"
 }

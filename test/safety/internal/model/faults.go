@@ -43,6 +43,10 @@ type Faults struct {
 	BMC, Agent, Switch Fault
 	HoldsPower         bool          // the BMC accepts its next power-on or power-off, and carries it out late
 	DeadUntil          time.Duration // the BMC answers nothing before then
+
+	Busy          int   // so many power commands fail in a way after which a driver sends them again
+	WhileBusy     Fault // Refused or Lost
+	IgnoresButton bool  // the system ignores the next request to shut down
 }
 
 // holdTime is how long a BMC holds a command.

@@ -43,6 +43,7 @@ type Machine struct {
 	HasSystem  bool   // its root disk can be booted
 	Agent      *Agent // nil = none runs
 	Finishing  bool   // an installer has made its last call, and still writes
+	ShutsDown  bool   // its system has heeded the power button
 	Tasks      []*Task
 	Port       Port
 	Faults     Faults
@@ -98,8 +99,13 @@ func (m *Machine) SwitchOff() {
 // AskToShutDown presses the power button. Only a running system heeds it.
 func (m *Machine) AskToShutDown() {
 	m.world.Did |= gate.SwitchesOff
+	if m.Faults.IgnoresButton {
+		m.Faults.IgnoresButton = false
+		return
+	}
 	if m.RunsSystem || m.Agent != nil {
 		m.interrupt("soft power off")
+		m.ShutsDown = true
 		m.later(shutdownTime, m.stop)
 	}
 }
@@ -161,6 +167,7 @@ func (m *Machine) interrupt(command string) {
 func (m *Machine) halt() {
 	m.breakWrites()
 	m.boots++
+	m.ShutsDown = false
 	m.RunsSystem, m.Agent, m.Finishing = false, nil, false
 	for _, child := range m.children() {
 		child.stop()

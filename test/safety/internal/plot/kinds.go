@@ -94,7 +94,7 @@ var kinds = []kind{
 
 var kindsByName = func() map[string]kind {
 	byName := map[string]kind{}
-	for _, k := range kinds {
+	for _, k := range slices.Concat(kinds, stopKinds) {
 		byName[k.name] = k
 	}
 	return byName

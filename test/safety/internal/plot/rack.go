@@ -216,6 +216,12 @@ func (p *play) machineFor(place int, setup Setup) *model.Machine {
 // arrive gives the user a node in the state of its setup.
 func (u *user) arrive(setup Setup) {
 	w := u.play.world
+	if shape := u.play.rack.Shape; shape == Family || shape == Twins {
+		w.Log(u.Machine, timeline.Related)
+	}
+	if setup.StaysOn {
+		w.Log(u.Machine, timeline.StaysOn)
+	}
 	backup := w.Stamp()
 	if setup.runs() && !u.Machine.On {
 		u.Machine.Install()

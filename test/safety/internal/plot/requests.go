@@ -17,10 +17,7 @@ func (u *user) power() {
 }
 
 func (u *user) switchTo(target node.PowerState) {
-	r := timeline.Request{Text: string(target), Intent: timeline.Interrupts}
-	if target == node.PowerOn {
-		r.Intent = 0
-	}
+	r := timeline.Request{Text: string(target), Intent: timeline.IntentOfPower(string(target))}
 	finishing := u.Machine.Finishing && u.Installing()
 	if u.ask(r, node.SetPower{Target: target}) && finishing && target != node.PowerOn {
 		u.play.site.Fail(u.Node, errors.New("S19: a request cuts the power of an installer that still writes"))
@@ -36,7 +33,7 @@ func (u *user) crash() {
 }
 
 func (u *user) beginMaintenance() {
-	u.ask(timeline.Request{Text: "set maintenance"}, node.SetMaintenance{On: true, Reason: "a user's"})
+	u.ask(timeline.Request{Text: "set maintenance", Intent: timeline.BeginsMaintenance}, node.SetMaintenance{On: true, Reason: "a user's"})
 }
 
 // endMaintenance looks at the BMC first, as the guard's message demands.

@@ -17,7 +17,7 @@ type Story struct {
 
 // Move is one request or fault.
 type Move struct {
-	Kind string // a name in the table kinds
+	Kind string // a name in the table kinds or stopKinds
 	Node int    // a place in the rack
 	Dice uint64 // seeds its arguments
 	// It comes after so many commits, or earlier if all work has ended by then, and then after Pause.
@@ -35,27 +35,36 @@ const mostMoves = 40
 func Draw(seed uint64) Story {
 	dice := rand.New(rand.NewPCG(seed, 0))
 	story := Story{Rack: drawRack(dice)}
-	// Each story leaves out half of the kinds. The others then meet each other much more often than in an even mix.
-	var lots []string
-	for _, k := range kinds {
+	lots := story.drawLots(dice, kinds)
+	for range 1 + dice.IntN(mostMoves) {
+		story.Moves = append(story.Moves, story.drawMove(dice, lots))
+	}
+	story.addStops(seed)
+	return story
+}
+
+// drawLots leaves out half of the kinds. The others then meet each other much more often than in an even mix.
+func (s *Story) drawLots(dice *rand.Rand, from []kind) (lots []string) {
+	for _, k := range from {
 		chosen := k.always || dice.IntN(2) == 0
-		allowed := !story.Rack.Unattended || slices.Contains(unattendedKinds, k.name)
-		if chosen && allowed && k.suits(&story.Rack) {
+		allowed := !s.Rack.Unattended || slices.Contains(unattendedKinds, k.name)
+		if chosen && allowed && k.suits(&s.Rack) {
 			for range k.weight {
 				lots = append(lots, k.name)
 			}
 		}
 	}
-	for range 1 + dice.IntN(mostMoves) {
-		story.Moves = append(story.Moves, Move{
-			Kind:    pick(dice, lots...),
-			Node:    dice.IntN(len(story.Rack.Nodes)),
-			Dice:    dice.Uint64(),
-			Commits: pick(dice, atRest, atRest, 0, dice.IntN(4), dice.IntN(10), dice.IntN(30)),
-			Pause:   pick(dice, 0, 0, 0, 0, 700*time.Millisecond, 700*time.Millisecond, 5*time.Second, 20*time.Second, time.Minute),
-		})
+	return lots
+}
+
+func (s *Story) drawMove(dice *rand.Rand, lots []string) Move {
+	return Move{
+		Kind:    pick(dice, lots...),
+		Node:    dice.IntN(len(s.Rack.Nodes)),
+		Dice:    dice.Uint64(),
+		Commits: pick(dice, atRest, atRest, 0, dice.IntN(4), dice.IntN(10), dice.IntN(30)),
+		Pause:   pick(dice, 0, 0, 0, 0, 700*time.Millisecond, 700*time.Millisecond, 5*time.Second, 20*time.Second, time.Minute),
 	}
-	return story
 }
 
 func pick[T any](dice *rand.Rand, choices ...T) T { return choices[dice.IntN(len(choices))] }

@@ -5,6 +5,7 @@ package plot
 
 import (
 	"math/rand/v2"
+	"slices"
 
 	"ferrite/node"
 	"ferrite/node/gate"
@@ -23,7 +24,7 @@ type user struct {
 	seen    timeline.Record // without its Fields
 	note    string          // the description at that look
 	written bool            // nothing has happened since the tenant's last write
-	yields  bool            // the timeline says that the parent's work may stop the machine
+	yields  bool            // the timeline says that another node's work may stop the machine
 
 	arrival *wire.Arrival // that was interrupted; nil = none
 
@@ -63,7 +64,7 @@ func (u *user) try(r timeline.Request, do func() error) bool {
 	r.Answered, r.Outcome = w.Stamp(), timeline.Accepted
 	r.Until = r.Answered
 	if err != nil {
-		r.Outcome, r.Answer = timeline.Refused, err.Error()
+		r.Outcome, r.Answer, r.Barred = timeline.Refused, err.Error(), isBarred(err)
 	}
 	for _, other := range u.play.users { // a tenant that goes on working takes back what the request has allowed
 		other.written = other.written && (err != nil || other.Machine != u.Machine)
@@ -131,7 +132,7 @@ func (u *user) look() {
 		}
 		u.play.world.Log(u.Machine, timeline.Seen{Record: r})
 	}
-	u.yieldToParent()
+	u.yieldToOthers()
 	works := u.Machine.RunsSystem && u.servesTenant()
 	if works && !u.written {
 		u.Machine.Write()
@@ -152,21 +153,32 @@ func (u *user) servesTenant() bool {
 	}
 }
 
-// yieldToParent allows the work of a parent to stop its child, unless the child may be in use without an instance (F2, L6).
-func (u *user) yieldToParent() {
-	n, parent := u.record(), u.parent()
-	if parent == nil {
-		u.yields = false
-		return
-	}
-	bySync := parent.Intent != nil && parent.Intent.Sync
-	spared := (n.AwaitsAdoption() || n.Suspect) && n.PowerState != node.PowerOff
-	yields := parent.Busy() && !bySync && !spared
+// yieldToOthers notes when the work of another node may stop the machine.
+func (u *user) yieldToOthers() {
+	yields := u.yieldsToParent() || u.yieldsToStop()
 	if yields && !u.yields {
 		now := u.play.world.Stamp()
 		u.play.world.Log(u.Machine, timeline.Request{
-			Text: "work on the parent", Intent: timeline.Interrupts, Outcome: timeline.Accepted, Sent: now, Answered: now, Until: now,
+			Text: "work on a related node", Intent: timeline.Interrupts, Outcome: timeline.Accepted, Sent: now, Answered: now, Until: now,
 		})
 	}
 	u.yields = yields
+}
+
+// yieldsToParent allows the work of a parent to stop its child, unless the child may be in use without an instance (F2, L6).
+func (u *user) yieldsToParent() bool {
+	n, parent := u.record(), u.parent()
+	if parent == nil {
+		return false
+	}
+	bySync := parent.Intent != nil && parent.Intent.Sync
+	spared := (n.AwaitsAdoption() || n.Suspect) && n.PowerState != node.PowerOff
+	return parent.Busy() && !bySync && !spared
+}
+
+// yieldsToStop allows the stop of one of a machine's two nodes to take effect as soon as a new request to that node could.
+func (u *user) yieldsToStop() bool {
+	return u.play.rack.Shape == Twins && slices.ContainsFunc(u.play.users, func(each *user) bool {
+		return each.record() != nil && each.KeptOff.Pending() && each.beyondItsRights()&timeline.Interrupts == 0
+	})
 }

@@ -34,3 +34,18 @@ func TestANewNodeAtAMachineInUseBreaksNothing(t *testing.T) { // H2, I5
 	assert.False(t, r.Mistaken, "the story takes another machine for a node's own")
 	assert.Empty(t, r.Exceptions, "not even misled harm may happen")
 }
+
+func TestAStopDuringTheRebootOfAWaitingFlowBreaksNothing(t *testing.T) { // N1, P15
+	kindsByName[t.Name()] = kind{do: func(u *user) {
+		u.provision("active")
+		u.await(func() bool { return u.Paused != nil && u.Intent == nil })
+		u.switchTo(node.Rebooting) // it first sets the boot device
+		u.stop()
+	}}
+	t.Cleanup(func() { delete(kindsByName, t.Name()) })
+
+	nodes := []Setup{{Spec: standin.Spec{Driver: "redfish", Deploy: "direct", Switched: true}, State: node.Available}}
+	rack := Rack{Shape: Alone, Nodes: nodes, GUIDs: model.Unique, Serials: model.Unique}
+
+	require.NoError(t, Story{Rack: rack, Moves: []Move{{Kind: t.Name()}}}.Play().Failure)
+}

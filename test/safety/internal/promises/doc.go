@@ -3,7 +3,7 @@
 
 // Package promises checks each decision of the rules against the promises that no machine can witness.
 //
-// The laws H1 to H7 judge what happens to machines. These checks cover owners, intents, the ends of notified work, the version that
+// The laws H1 to H8 judge what happens to machines. These checks cover owners, intents, the ends of notified work, the version that
 // clients see, takeovers, and Ironic's flags.
 //
 // # Usage

@@ -39,7 +39,7 @@ func checkIntent(s *Step) error {
 	switch s.Msg.(type) {
 	case node.Lookup, node.Heartbeat, node.InstallerSign, node.BootProgress, node.MachineSeen: // they leave the running phase alone
 		return nil
-	case node.ContinueInspection: // so does an inventory that comes before the power-on is confirmed
+	case node.ContinueInspection, node.KeepOff, node.RestorePower: // so may these, which need no lock
 		if was := s.Old.Intent; was != nil && was.ID == i.ID && was.Count == i.Count {
 			return nil
 		}

@@ -44,6 +44,9 @@ func (l *Ledger) Check(s *Step) error {
 	if err != nil || s.Node == nil {
 		return err
 	}
+	if s.Refusal != nil {
+		return cmp.Or(checkOwner(s), checkRecord(s.Node), l.checkNotices(s))
+	}
 	if s.Delete {
 		return checkFlags(s)
 	}
@@ -72,13 +75,20 @@ func checkForm(s *Step) error {
 	switch {
 	case !complete:
 		return fmt.Errorf("S8: a refusal is incomplete: %w", s.Refusal)
-	case s.Node != nil || does:
+	case (s.Node != nil || does) && !remembersTeardown(s):
 		return errors.New("S8: a message is refused, and has effects")
 	case outcome:
 		return fmt.Errorf("S13: an outcome is refused: %w", s.Refusal)
 	default:
 		return nil
 	}
+}
+
+// remembersTeardown reports whether a refusal only notes that somebody has asked for the teardown of a machine that is kept off (P15).
+func remembersTeardown(s *Step) bool {
+	request, _ := s.Msg.(node.SetProvision)
+	staysIdle := s.Node != nil && s.Node.ProvisionState == s.Old.ProvisionState && len(s.Effects) == 0
+	return request.Verb == "deleted" && s.Old.KeptOff != nil && staysIdle
 }
 
 // checkOwner wants epochs that only grow, and one owner for each.

@@ -37,7 +37,7 @@ func Pure(env *node.Env, n *node.Node, m node.Msg) error {
 var invisible = []string{
 	"Owner", "Intent", "Paused", "SyncFails", "Outer", "UpdatedAt", "Rev", "Created", "ConsoleWanted", "Quarantined", "Fenced", "Refused",
 	"Resolved", "Shared", "Overdue", "MayGoOffTill", "Copies", "Marks", "Reinstalls", "Unwatched", "OffWithParent", "Unread", "Doubted", "WasAvailable", "Suspect", "Check", "Unproven", "Undo",
-	"StoredHolds", "ErrorNote", "ErrorSince", "ErrorCause", "GuardWarning", "Machine", "ProvisionalDeploy", "WantedPower",
+	"ErrorNote", "ErrorSince", "ErrorCause", "GuardWarning", "Machine", "ProvisionalDeploy", "WantedPower",
 }
 
 // Outer wants the version and updated_at to move exactly when a client sees a difference.
@@ -69,6 +69,7 @@ func Outer(s *Step) error {
 // shown returns a node with what a stop shows in place of its power and health (I7).
 func shown(n node.Node) reflect.Value {
 	n.PowerState, n.Health = n.ShownPower(), n.ShownHealth()
+	n.StoredHolds = n.Stops() // the other holds show as maintenance
 	return reflect.ValueOf(n)
 }
 

@@ -30,6 +30,8 @@ type job struct {
 
 	outlasts time.Duration // the time of the world until which the opposite power command may land
 	held     bool          // the BMC has put the last power command off
+	retries  int           // of a command that a busy BMC has turned away
+	busyAs   model.Fault   // how it has last done so
 }
 
 func (s *Site) run(n *Node, e node.Effect) {
@@ -102,7 +104,7 @@ func (j *job) begin() {
 func (j *job) admitted(trust node.Trust) bool {
 	facts := j.site.facts(j.of)
 	facts.Trust = trust
-	_, obstacles := protection.Admit(&facts, j.record.WithMachineOf(j.of.Node), j.Effect)
+	_, obstacles := protection.Admit(&facts, j.withKeptOff(j.record.WithMachineOf(j.of.Node)), j.Effect)
 	switch {
 	case protection.HeldByDoubt(obstacles):
 		j.done.NotBegun = true
@@ -110,6 +112,15 @@ func (j *job) admitted(trust node.Trust) bool {
 		j.refuse(protection.Describe(j.record, obstacles))
 	}
 	return len(obstacles) == 0
+}
+
+// withKeptOff adds the stops that have been committed beside the job's operation.
+func (j *job) withKeptOff(n *node.Node) *node.Node {
+	if now := j.of.Node; now != nil && now.KeptOff != nil {
+		n = n.Clone()
+		n.KeptOff, n.StoredHolds = now.KeptOff, now.StoredHolds
+	}
+	return n
 }
 
 // refuse notes why nothing was sent.

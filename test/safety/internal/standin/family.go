@@ -53,7 +53,7 @@ func (j *job) switchEach(others []*Node, want node.PowerState, asked bool, then 
 		return
 	}
 	n := others[0]
-	if n.Node == nil || rests(n.Node, want) {
+	if n.Node == nil || rests(n.Node, want, j.of.Node) {
 		j.switchEach(others[1:], want, false, then)
 		return
 	}
@@ -70,10 +70,12 @@ func (j *job) switchEach(others []*Node, want node.PowerState, asked bool, then 
 	j.after(relativePoll, func() { j.switchEach(others, want, true, then) })
 }
 
-// rests reports whether a node has a power state, and no operation that could change it.
-func rests(n *node.Node, state node.PowerState) bool {
+// rests reports whether a node has a power state, and no operation that could change it. A child that is meant to run is asked all
+// the same, unless its parent is only kept off (P11, P15).
+func rests(n *node.Node, state node.PowerState, asker *node.Node) bool {
+	mustForget := state == node.PowerOff && n.WantedPower == node.PowerOn && !asker.ReturnsAfterStop()
 	waitsForChildren := n.Intent != nil && len(n.Intent.Steps) > 0 && n.Intent.Steps[0].OnChildren
-	return n.PowerState == state && (n.Intent == nil || waitsForChildren)
+	return n.PowerState == state && (n.Intent == nil || waitsForChildren) && !mustForget
 }
 
 // runOnChildren runs the step on each child in turn, and stops at the first failure.

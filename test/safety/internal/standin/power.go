@@ -9,6 +9,7 @@ import (
 
 	"ferrite/node"
 	"ferrite/test/safety/internal/model"
+	"ferrite/test/safety/internal/timeline"
 )
 
 // shutdownWait is how long a soft power-off is waited for.
@@ -47,11 +48,44 @@ func (j *job) drivePower() {
 		j.done.State, j.done.Already = state, j.Grace == 0
 	case j.mayCutStagedWork():
 		j.done.Err = "the power was not cut, because the BMC may be writing"
+	case j.turnedAway():
+		j.sendAgain()
+		return
 	case j.sendPower():
 		j.awaitPower()
 		return
 	}
 	j.endPower()
+}
+
+// retryPauses are those of a driver between the tries of one command.
+var retryPauses = []time.Duration{2 * time.Second, 4 * time.Second, 8 * time.Second, 15 * time.Second, 15 * time.Second, 15 * time.Second}
+
+// turnedAway reports whether a busy BMC has refused or lost the command.
+func (j *job) turnedAway() bool {
+	m, err := j.site.reach(j.of, j.record)
+	if j.Act == "" || err != nil || m.Dead() || m.Faults.Busy == 0 {
+		return false
+	}
+	m.Faults.Busy--
+	j.busyAs = m.Faults.WhileBusy
+	return true
+}
+
+// sendAgain is a driver's own retry. It does not ask the gate again, so only the end of the operation stops it.
+func (j *job) sendAgain() {
+	if j.Class == node.Once || j.retries == len(retryPauses) {
+		j.through(j.busyAs, func() {})
+		j.endPower()
+		return
+	}
+	j.retries++
+	j.site.Reached["retry"]++
+	j.after(retryPauses[j.retries-1], func() {
+		if j.permitted() {
+			j.drivePower()
+		}
+	})
 }
 
 // startDelay is how long a start waits for a power-off that may still land (S27).
@@ -83,6 +117,9 @@ func (j *job) endPower() {
 			return
 		}
 		j.done.State, j.done.Already = node.PowerUnknown, false
+		if j.record.Intent.Forces {
+			j.Act = node.PowerOff
+		}
 		j.command()
 	})
 }
@@ -112,6 +149,9 @@ func (j *job) sendPower() (accepted bool) {
 		return true
 	}
 	command := func(m *model.Machine) {
+		if j.Act.Final() == node.PowerOn {
+			j.site.world.Log(m, timeline.StartSent{})
+		}
 		switches := j.Act == node.PowerOn || j.Act == node.PowerOff
 		if j.held = switches && m.Hold(string(j.Act), j.Act.Acts(), powerCommands[j.Act]); !j.held {
 			powerCommands[j.Act](m)
@@ -125,6 +165,9 @@ func (j *job) awaitPower() {
 	wait := j.Pause
 	if j.Act == node.SoftPowerOff {
 		wait = shutdownWait
+	}
+	if j.Act == node.SoftPowerOff && j.record.Intent.Forces && !j.site.addressed(j.of, j.record).ShutsDown {
+		wait = j.Timeout
 	}
 	j.after(wait, func() {
 		if j.Want != node.PowerUnknown {

@@ -136,7 +136,11 @@ func (s *Site) send(n *Node, meta node.Meta, m node.Msg, edit func(*Record)) (no
 	if s.Thorough {
 		s.Fail(n, promises.Outer(&step))
 	}
-	if step.Refusal != nil || step.Node == nil {
+	if step.Node == nil {
+		return step.Decision, step.Refusal
+	}
+	if step.Refusal != nil { // the record remembers a refused teardown (P15)
+		s.commit(n, step.Decision)
 		return step.Decision, step.Refusal
 	}
 	s.Accepted[m.MsgName()] = true

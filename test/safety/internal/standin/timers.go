@@ -36,6 +36,9 @@ func (s *Site) tend(n *Node) {
 	if late || s.Trust.Awaits(n.Node) {
 		s.tell(n, node.Activated{})
 	}
+	if n.KeptOff.Pending() {
+		s.tell(n, node.RepeatOff{})
+	}
 	if n.OwnPort || n.CleanUp().Open() {
 		s.tell(n, node.RepeatCleanUp{})
 	}

@@ -17,6 +17,8 @@ import (
 	"sync"
 	"time"
 
+	"ferrite/internal/errcode"
+	"ferrite/test/safety/internal/advice"
 	"ferrite/test/safety/internal/timeline"
 	"ferrite/test/safety/internal/world"
 )
@@ -95,7 +97,7 @@ func (c *Crowd) Finish() {
 	_ = c.get("/v1/x/bulk?limit=1000", &list) // a job that goes on keeps its nodes busy, and the laws report that
 	for _, job := range list.Jobs {
 		if job.State == "running" {
-			_, _, _ = c.call(http.MethodPost, "/v1/x/bulk/"+job.UUID+"/cancel", nil)
+			_, _ = c.call(http.MethodPost, "/v1/x/bulk/"+job.UUID+"/cancel", nil)
 		}
 	}
 	var finishing sync.WaitGroup
@@ -119,52 +121,59 @@ var (
 	errMissing = errors.New("it does not exist")
 )
 
+// response is what a conductor has answered.
+type response struct {
+	status int
+	code   string // of an error
+	body   []byte
+}
+
 // call sends a request to any conductor that accepts the connection.
-func (c *Crowd) call(method, path string, body any) (status int, answer []byte, err error) {
+func (c *Crowd) call(method, path string, body any) (answer response, err error) {
 	var text []byte
 	if body != nil {
 		if text, err = json.Marshal(body); err != nil {
-			return 0, nil, err
+			return response{}, err
 		}
 	}
 	for _, i := range rand.Perm(len(c.cfg.APIs)) {
-		if status, answer, err = c.callAt(method, c.cfg.APIs[i]+path, text); !world.Unsent(err) {
+		if answer, err = c.callAt(method, c.cfg.APIs[i]+path, text); !world.Unsent(err) {
 			break
 		}
 	}
-	return status, answer, err
+	return answer, err
 }
 
-func (c *Crowd) callAt(method, url string, body []byte) (int, []byte, error) {
+func (c *Crowd) callAt(method, url string, body []byte) (response, error) {
 	q, err := http.NewRequest(method, url, bytes.NewReader(body))
 	if err != nil {
-		return 0, nil, err
+		return response{}, err
 	}
 	q.Header.Set("X-OpenStack-Ironic-API-Version", "latest")
 	q.Header.Set("Content-Type", "application/json")
 	r, err := c.http.Do(q)
 	if err != nil {
-		return 0, nil, err
+		return response{}, err
 	}
 	defer r.Body.Close()
 	answer, err := io.ReadAll(r.Body)
 	if r.Header.Get("Ferrite-Stale") != "" {
 		err = errStale
 	}
-	return r.StatusCode, answer, err
+	return response{r.StatusCode, r.Header.Get(errcode.Header), answer}, err
 }
 
 // get reads a resource freshly.
 func (c *Crowd) get(path string, into any) error {
-	switch status, answer, err := c.call(http.MethodGet, path, nil); {
+	switch answer, err := c.call(http.MethodGet, path, nil); {
 	case err != nil:
 		return err
-	case status == http.StatusNotFound:
+	case answer.status == http.StatusNotFound:
 		return errMissing
-	case status != http.StatusOK:
-		return fmt.Errorf("GET %s: %d %s", path, status, answer)
+	case answer.status != http.StatusOK:
+		return fmt.Errorf("GET %s: %d %s", path, answer.status, answer.body)
 	default:
-		return json.Unmarshal(answer, into)
+		return json.Unmarshal(answer.body, into)
 	}
 }
 
@@ -175,23 +184,25 @@ const doubtful = 20 * time.Second
 type result struct {
 	outcome timeline.Outcome
 	text    string
+	code    string // of a refusal
 }
 
 func (c *Crowd) send(method, path string, body any) result {
-	status, answer, err := c.call(method, path, body)
+	res, err := c.call(method, path, body)
+	status, answer := res.status, res.body
 	switch {
 	case world.Unsent(err):
-		return result{timeline.Refused, "(no conductor is reachable)"}
+		return result{outcome: timeline.Refused, text: "(no conductor is reachable)"}
 	case err != nil:
-		return result{timeline.Unknown, err.Error()}
+		return result{outcome: timeline.Unknown, text: err.Error()}
 	case status == http.StatusOK && isUnchanged(answer): // like a refusal, it neither allows nor explains anything
-		return result{timeline.Refused, "200 unchanged"}
+		return result{outcome: timeline.Refused, text: "200 unchanged"}
 	case status < http.StatusBadRequest:
 		return result{outcome: timeline.Accepted}
 	case status < http.StatusInternalServerError:
-		return result{timeline.Refused, fmt.Sprint(status, " ", faultString(answer))}
+		return result{outcome: timeline.Refused, text: fmt.Sprint(status, " ", faultString(answer)), code: res.code}
 	default:
-		return result{timeline.Unknown, fmt.Sprint(status, " ", faultString(answer))}
+		return result{outcome: timeline.Unknown, text: fmt.Sprint(status, " ", faultString(answer))}
 	}
 }
 
@@ -217,7 +228,7 @@ func faultString(answer []byte) string {
 func (c *Crowd) run(args ...string) result {
 	out, err := c.cfg.Command(append(args, "--api", c.cfg.APIs[rand.IntN(len(c.cfg.APIs))])...)
 	if err != nil {
-		return result{timeline.Unknown, fmt.Sprintf("%q", out)}
+		return result{outcome: timeline.Unknown, text: fmt.Sprintf("%q", out)}
 	}
 	return result{outcome: timeline.Accepted}
 }
@@ -225,6 +236,7 @@ func (c *Crowd) run(args ...string) result {
 // settle completes the record of a request whose effect begins at once, or after the given time at most.
 func (c *Crowd) settle(r *timeline.Request, res result, lag time.Duration) {
 	r.Outcome, r.Answer, r.Answered = res.outcome, res.text, c.cfg.Log.Now()
+	r.Barred = res.code == errcode.KeptOff && !advice.NamesFurtherObstacles(res.text)
 	if r.Until = r.Answered + lag; res.outcome == timeline.Unknown {
 		r.Until += doubtful
 	}

@@ -62,6 +62,9 @@ var kinds = []kind{
 	{6, anyMachine, verb("unhold", timeline.Unholds)},
 	{6, hasRedfish, (*user).updateFirmware},
 	{7, anyMachine, (*user).power},
+	{1, anyMachine, (*user).shutDownWithLimit},
+	{4, anyMachine, (*user).keepOff},
+	{6, anyMachine, (*user).restoreAll},
 	{1, anyMachine, (*user).beginMaintenance},
 	{10, anyMachine, func(u *user, _ errand) bool { return u.endMaintenance() }},
 	{5, switched, func(u *user, e errand) bool { return u.attach(u.VIF(e.rnd.IntN(world.Tenants), 1)) }},
@@ -166,11 +169,8 @@ func (u *user) power(e errand) bool {
 	choice := world.Pick(e.rnd, []struct{ target, command string }{
 		{"power on", "on"}, {"power on", ""}, {"power on", ""}, {"power off", ""}, {"rebooting", "reboot"}, {"rebooting", ""}, {"rebooting", ""}, {"soft power off", ""}, {"soft rebooting", ""},
 	}...)
-	r, lag := timeline.Request{Text: choice.target, Intent: timeline.Interrupts}, time.Duration(0)
-	switch choice.target {
-	case "power on":
-		r.Intent = 0
-	case "soft power off", "soft rebooting":
+	r, lag := timeline.Request{Text: choice.target, Intent: timeline.IntentOfPower(choice.target)}, time.Duration(0)
+	if choice.target == "soft power off" || choice.target == "soft rebooting" {
 		lag = world.LongestShutdown
 	}
 	if choice.command != "" && e.rnd.IntN(4) == 0 {
@@ -182,8 +182,12 @@ func (u *user) power(e errand) bool {
 	})
 }
 
+func (u *user) switchTo(target string) bool {
+	return u.request(timeline.Request{Text: target, Intent: timeline.IntentOfPower(target)}, http.MethodPut, "/states/power", map[string]any{"target": target})
+}
+
 func (u *user) beginMaintenance(errand) bool {
-	return u.request(timeline.Request{Text: "set maintenance"}, http.MethodPut, "/maintenance", map[string]any{"reason": "a user's"})
+	return u.request(timeline.Request{Text: "set maintenance", Intent: timeline.BeginsMaintenance}, http.MethodPut, "/maintenance", map[string]any{"reason": "a user's"})
 }
 
 func (u *user) endMaintenance() bool {

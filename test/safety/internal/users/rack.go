@@ -26,6 +26,8 @@ type rack struct {
 	machines []*world.Machine
 	rnd      *rand.Rand
 	jobs     []*job
+
+	powerJobs int // stops and restores so far
 }
 
 // job is a request that stands until its job has ended.
@@ -45,7 +47,9 @@ func (r *rack) act(ctx context.Context) {
 			r.follow()
 		}
 		recent := r.jobs[max(0, len(r.jobs)-4):]
-		switch choice, which := r.rnd.IntN(10), r.rnd.IntN(12); {
+		switch choice, which := r.rnd.IntN(11), r.rnd.IntN(12); {
+		case choice == 10:
+			r.keepOff(ctx)
 		case choice < 5 || len(recent) == 0:
 			r.start()
 		case choice < 6:

@@ -28,6 +28,8 @@ type user struct {
 	seen    timeline.Record // at the last look
 	rewinds int             // that had happened at that look
 	working bool            // the tenant has written at that look
+
+	servedBy string // the conductor that has had the node since it was last seen idle; "" = that is unknown
 }
 
 const lookEvery = 700 * time.Millisecond
@@ -72,6 +74,11 @@ func (u *user) watch(ctx context.Context, most time.Duration, done func() bool) 
 func (u *user) look() error {
 	asOf := u.cfg.Log.Now()
 	r, err := u.read()
+	if err == nil && !r.Busy() {
+		u.servedBy = r.Conductor
+	} else if r.Conductor != u.servedBy {
+		u.servedBy = ""
+	}
 	if u.working = false; err != nil {
 		return err
 	}
@@ -94,6 +101,7 @@ func (u *user) read() (timeline.Record, error) {
 	}
 	r := timeline.Record{
 		State: text(n, "provision_state"), Power: text(n, "power_state"), TargetPower: text(n, "target_power_state"), Locked: n["reservation"] != nil,
+		Conductor:   text(n, "conductor"),
 		Maintenance: n["maintenance"] == true, Reason: text(n, "maintenance_reason"), LastError: text(n, "last_error"), Fields: map[string]string{exists: text(n, "uuid")},
 	}
 	for _, field := range registers {
@@ -222,7 +230,7 @@ func (u *user) inUseEnrolment() (timeline.Request, func() result) {
 			err = os.WriteFile(file, content, 0o600)
 		}
 		if err != nil {
-			return result{timeline.Refused, err.Error()}
+			return result{outcome: timeline.Refused, text: err.Error()}
 		}
 		return u.run("node", "enroll", "--file", file, "--yes")
 	}

@@ -118,6 +118,26 @@ func (m *Machine) failBMC(rnd *rand.Rand) (string, func()) {
 	}
 }
 
+// busyFor is nearly as long as a driver repeats a command.
+const busyFor = 4 * time.Second
+
+// Occupy makes the BMC refuse commands for a while, in a way that asks for another try.
+func (m *Machine) Occupy() {
+	m.world.cfg.Log.Add(m.Index, timeline.Fault{Of: "BMC", Text: "is busy for " + busyFor.String()})
+	if !m.Redfish {
+		m.bmc().SetReactions(sim.IsBusy)
+		time.AfterFunc(busyFor, func() { m.bmc().SetReactions() })
+		return
+	}
+	until := time.Now().Add(busyFor)
+	m.redfishBMC().SetMishaps(func(method, _ string) redfish.Mishap {
+		if method == http.MethodPost && time.Now().Before(until) {
+			return redfish.Unavailable
+		}
+		return ""
+	})
+}
+
 // holdCommand picks a delay after which a conductor may have repeated the command, or given up on it.
 func (m *Machine) holdCommand(rnd *rand.Rand) (string, func()) {
 	bmc, command, delay := m.bmc(), Pick(rnd, "power off", "power on"), Between(rnd, 5*time.Second, 10*time.Second)

@@ -8,6 +8,7 @@ import (
 	"fmt"
 	"net"
 	"net/http"
+	"regexp"
 	"sync"
 	"sync/atomic"
 	"testing"
@@ -123,6 +124,22 @@ func (w *World) witness(e sim.Event) {
 	default:
 	}
 	w.cfg.Log.Add(e.Machine, timeline.Saw(e))
+	if e.Kind == sim.Commanded && m.isStart(e.Detail) {
+		w.cfg.Log.Add(e.Machine, timeline.StartSent{})
+	}
+}
+
+var (
+	ipmiStart    = regexp.MustCompile(`^chassis control: (power on|power cycle|reset)$`)
+	redfishStart = regexp.MustCompile(`/Systems/.*"ResetType": ?"(On|ForceOn|ForceRestart|GracefulRestart|PowerCycle)"`)
+)
+
+// isStart reports whether a command starts the machine. A Redfish BMC reports the request, and maybe much later its own chassis command.
+func (m *Machine) isStart(command string) bool {
+	if m.Redfish {
+		return redfishStart.MatchString(command)
+	}
+	return ipmiStart.MatchString(command)
 }
 
 // Settings are the conductors' flags that lead to this world.
