@@ -73,9 +73,7 @@ func (m mill) flags(more ...string) []string {
 		"--power-state-change-timeout", "5s") // a start waits twice as long for a copy of the former owner's power-off (S27)
 }
 
-// restartWithPowerSync kills the conductor, so that only what is stored counts.
-func restartWithPowerSync(s *site) {
-	s.p.kill()
+func startWithPowerSync(s *site) {
 	s.set("--sync-power-state-interval", "1s")
 	s.args = append(s.args, "--ipmi-min-command-interval", "0")
 	s.start()
@@ -94,7 +92,8 @@ func TestReleasedDataOfVersion8(t *testing.T) { // L1, P15
 			if rises {
 				must(t, "The cluster version is", "cluster", "raise-version", "--yes", "--api", s.api)
 			}
-			restartWithPowerSync(s)
+			s.p.kill()
+			startWithPowerSync(s)
 			m.staysOff(s)
 			m.endsStop(s)
 		})
@@ -104,7 +103,8 @@ func TestReleasedDataOfVersion8(t *testing.T) { // L1, P15
 		m, dir := newMill(t), filepath.Join(t.TempDir(), "restored")
 		must(t, "", "restore", m.path("mill.backup"), "--data-dir", dir, "--cluster-key-file", m.path("mill.key"), "--name", "c1")
 		s := openReleased(t, dir, m.flags()...)
-		restartWithPowerSync(s)
+		s.p.kill()
+		startWithPowerSync(s)
 		m.staysOff(s)
 		assert.True(t, m.machine("stop-owed").Power(), "L6: an old record cuts no machine")
 
@@ -138,7 +138,8 @@ func (m mill) opensWholeAndRises() {
 	s.start()
 	same(t, "0.10.0-mill.json", atRest)
 
-	restartWithPowerSync(s)
+	s.ends() // after a second kill, readings would pause
+	startWithPowerSync(s)
 	s.await("left-on", power("power off")) // its clean-up has owed that
 }
 
