@@ -29,13 +29,13 @@ const (
 // recorded says how many of the first fixedStories and manyStories have each total. A missing one is zero.
 // docs/development/SEARCHES.md says when these may change.
 var recorded = map[total]struct{ ofFew, ofMany int }{
-	total(laws.Misled):              {10, 240},
-	mistakes:                        {14, 394},
-	ownStops:                        {10, 305},
+	total(laws.Misled):              {9, 260},
+	mistakes:                        {14, 398},
+	ownStops:                        {10, 295},
 	total(laws.NameOfTwoDisks):      {0, 1},
-	total(laws.DeployedSinceBackup): {12, 405},
-	total(laws.ChangedSinceBackup):  {10, 429},
-	total(laws.StartedByItself):     {9, 189},
+	total(laws.DeployedSinceBackup): {11, 407},
+	total(laws.ChangedSinceBackup):  {10, 455},
+	total(laws.StartedByItself):     {9, 179},
 }
 
 // TestTotals is "make safety-totals". A total that falls fails too, because it would leave room for a later fault.
