@@ -67,6 +67,9 @@ type Job struct {
 	WaitingWave  int       `json:"waiting_wave,omitempty"` // the wave that waits for ContinueJob; 0 = none
 	WaitingUntil time.Time `json:"waiting_until,omitzero"` // when the job is canceled unless that wave is continued
 
+	KeepsOff   bool   `json:"keeps_off,omitempty"`   // it is an emergency stop
+	StopReason string `json:"stop_reason,omitempty"` // of that stop; "" = it is not known
+
 	User       string    `json:"user,omitempty"`
 	Project    string    `json:"project,omitempty"`
 	RequestID  string    `json:"request_id"`

@@ -45,7 +45,7 @@ func reserving(actions string) func(*httpapi.Config) {
 var closedBy = map[string][]string{
 	"node:list_all": {
 		"GET fleet", "GET fields", "GET watch", "GET firmware", "GET firmware/incomparable", "GET uncleanable", "GET summary",
-		"GET erasures", "GET doubt", "GET teardown-limit", "POST plan", "GET bulk", "POST bulk", "GET bulk/{job}", "GET bulk/{job}/nodes",
+		"GET erasures", "GET doubt", "GET teardown-limit", "POST plan", "POST causes", "GET bulk", "POST bulk", "GET bulk/{job}", "GET bulk/{job}/nodes",
 		"GET bulk/{job}/plan", "POST bulk/{job}/cancel", "POST bulk/{job}/continue", "POST bulk/{job}/retry", "GET prometheus/targets",
 	},
 	"node:get:filter_threshold node:get:driver_info": {
@@ -55,7 +55,7 @@ var closedBy = map[string][]string{
 	"node:create node:create:self_owned_node": {"POST enroll", "POST enroll/machine"},
 
 	"node:get_console":         {"GET consoles", "GET nodes/{node}/console", "POST nodes/{node}/console", "GET nodes/{node}/console/log"},
-	"node:get_states":          {"GET advice", "GET nodes/{node}/obstacles"},
+	"node:get_states":          {"GET advice", "GET causes", "GET nodes/{node}/obstacles"},
 	"node:history:get":         {"GET nodes/{node}/timeline", "GET nodes/{node}/events", "GET problems"},
 	"node:inventory:get":       {"GET nodes/{node}/hardware", "POST nodes/{node}/hardware/refresh", "POST nodes/{node}/hardware/compare", "GET nodes/{node}/sensors"},
 	"node:bios:get":            {"GET baselines", "GET baselines/{baseline}", "GET drift", "GET nodes/{node}/baseline"},

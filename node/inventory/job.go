@@ -62,6 +62,8 @@ type JobSpec struct {
 	DefaultPace bool `json:",omitzero"` // its creator has set no pace, so its work decides
 	KeepsOff    bool `json:",omitzero"` // a power-off with keep_off (P15)
 
+	StopReason string `json:",omitzero"` // that keep_off without secrets, for display; from cluster version 9 on
+
 	WaveCheck WaveCheck `json:",omitempty"`
 }
 

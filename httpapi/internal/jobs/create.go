@@ -96,6 +96,7 @@ func (w *work) newJob(args map[string]any) (*inventory.Job, error) {
 		return nil, err
 	}
 	setPace(&w.spec, args)
+	w.spec.StopReason = w.stopReason()
 	job := &inventory.Job{UUID: uuid.NewString()}
 	if v := args["uuid"]; v != nil { // lets a client repeat a POST whose answer was lost
 		id, _ := v.(string)

@@ -146,7 +146,8 @@ func (w work) plan(targets []inventory.JobTarget) (*loss.Plan, error) {
 	plan := all.Plan()
 	plan.AsOf = asOf.UTC().Format(time.RFC3339Nano)
 	plan.Word(w.spec.Target, w.spec.DryRun)
-	if w.spec.Verb == inventory.JobDelete { // each node loses its record
+	leavesOff := w.spec.RestoresPower() && len(plan.Notices) > 0
+	if w.spec.Verb == inventory.JobDelete || leavesOff { // "nothing is lost" is wrong for a record that goes, and a machine that stays off
 		plan.Text.Spared = nil
 	}
 	plan.Warnings = append(plan.Warnings, w.s.TeardownWarnings(lost, erased, w.c.Who)...)

@@ -86,8 +86,11 @@ func namedIn(body string, n *node.Node) *node.Reasons {
 	return only
 }
 
-// readReasons is the rule for the reasons of holds, which may be copies of last_error.
-var readReasons = policy.Must("node:get:last_error")
+// The rules for the reasons of holds, which may be copies of last_error, and for their authors, whom the timeline names.
+var (
+	readReasons = policy.Must("node:get:last_error")
+	readAuthors = policy.Must("node:history:get")
+)
 
 // maintenanceOf returns what the job does to the maintenance of its nodes; nil = nothing that concerns other holds.
 func (w work) maintenanceOf(targets []inventory.JobTarget) *loss.Maintenance {
@@ -158,6 +161,7 @@ func (w work) ofMaintenance(n *node.Node) (_ loss.Loss, err error) {
 	if err := cmp.Or(n.RefusesForStop(m.Request), n.RefusesProject(w.c.Meta, m.Request), n.RefusesInBatch(m.Request)); err != nil {
 		l = loss.Refused(n, err.Error())
 	}
-	l.Notices = append(l.Notices, m.Notices(n, w.c.Meta, w.viewer.May(readReasons, n))...)
+	shown := loss.Shown{Reasons: w.viewer.May(readReasons, n), Authors: w.viewer.May(readAuthors, n)}
+	l.Notices = append(l.Notices, m.Notices(n, w.c.Meta, shown)...)
 	return l, nil
 }

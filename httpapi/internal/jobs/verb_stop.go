@@ -12,6 +12,7 @@ import (
 	"ferrite/httpapi/internal/ops"
 	"ferrite/httpapi/policy"
 	"ferrite/internal/text/prose"
+	"ferrite/internal/text/redact"
 	"ferrite/node"
 	"ferrite/node/gate"
 	"ferrite/node/inventory"
@@ -40,6 +41,16 @@ func (w work) allowStop() error {
 	args, _ := wire.DecodeObject([]byte(w.body)) // powerBody has made and checked it
 	stop, _ := ops.ParseStop(node.PowerState(w.spec.Target), args)
 	return w.c.AllowStop(stop)
+}
+
+// stopReason returns what a job shows of its stop. Its body cannot serve, because that is deleted when the job succeeds.
+func (w work) stopReason() string {
+	if !w.spec.KeepsOff || w.c.Versions != nil && !w.c.Versions.Has(clusterversion.StopReasons) {
+		return ""
+	}
+	args, _ := wire.DecodeObject([]byte(w.body)) // powerBody has made and checked it
+	stop, _ := ops.ParseStop(node.PowerState(w.spec.Target), args)
+	return redact.URLSecrets(stop.Reason)
 }
 
 // sendRestore ends only a stop that is older than the job, whose waves may take hours.

@@ -62,14 +62,16 @@ func CheckReason(reason string, nodes []*node.Node) error {
 		clip(redact.URLSecrets(reason), textBytes/2))}
 }
 
+// Shown says what a caller may know of a node's holds.
+type Shown struct{ Reasons, Authors bool }
+
 // Notices names the other holds of a node. A person is asked before the end of one that would not come back by itself.
-func (m Maintenance) Notices(n *node.Node, caller node.Meta, withReasons bool) (all []Notice) {
+func (m Maintenance) Notices(n *node.Node, caller node.Meta, shown Shown) (all []Notice) {
 	refused := n.RefusesInBatch(m.Request) != nil
 	kept := n.HoldsLeftBy(caller, m.Request)
 	for _, h := range n.Holds() {
 		stays := slices.Contains(kept, h)
-		h = asShown(h)
-		if !stays && m.means(h) {
+		if !stays && m.means(asShown(h)) {
 			continue
 		}
 
@@ -77,7 +79,7 @@ func (m Maintenance) Notices(n *node.Node, caller node.Meta, withReasons bool) (
 		if h.Kind == node.HoldSuspect {
 			notice.Kind = noticeMayBeInUse
 		}
-		cause := causeOfHold(h, n, withReasons)
+		cause := causeOfHold(h, n, shown)
 		switch {
 		case m.Request.On, h.Kind == node.HoldGuard: // the rules decide whether the guard lets the maintenance end
 			notice.Text = "The node is in maintenance, because " + cause + "."
@@ -110,10 +112,10 @@ func asShown(h node.Hold) node.Hold {
 }
 
 // causeOfHold completes "because ...". It quotes no error, so that the nodes of one outage share a sentence.
-func causeOfHold(h node.Hold, n *node.Node, withReason bool) string {
+func causeOfHold(h node.Hold, n *node.Node, shown Shown) string {
 	var quote string
-	if withReason && h.Reason != "" {
-		quote = fmt.Sprintf(": %q", clip(strings.ReplaceAll(h.Reason, n.UUID, "NODE"), textBytes/2))
+	if shown.Reasons && h.Reason != "" {
+		quote = fmt.Sprintf(": %q", clip(strings.ReplaceAll(asShown(h).Reason, n.UUID, "NODE"), textBytes/2))
 	}
 
 	switch h.Kind {
@@ -126,6 +128,9 @@ func causeOfHold(h node.Hold, n *node.Node, withReason bool) string {
 	case node.HoldSuspect:
 		return "its machine may be in use" + quote
 	default:
+		if shown.Authors && h.Author != "" {
+			return h.Author + " has set it" + quote
+		}
 		return "somebody has set it" + quote
 	}
 }

@@ -32,11 +32,17 @@ func TestOnlyAHoldOfABatchThatAllNodesHaveIsRoutine(t *testing.T) {
 
 func TestTheNoticesOfHoldsShowNoSecretAndAskOnlyBeforeALoss(t *testing.T) {
 	n := heldBy(node.Hold{Kind: node.HoldPower, Fault: node.FaultPower}, node.Hold{Kind: node.HoldOperator, Reason: "https://ann:secret@tickets/1"})
-	all := Maintenance{}.Notices(n, true)
+	all := Maintenance{}.Notices(n, node.Meta{}, Shown{Reasons: true})
 	require.Len(t, all, 2)
 	assert.False(t, all[0].Asks)
 	assert.True(t, all[1].Asks)
 	assert.Contains(t, all[1].Text, "tickets")
 	assert.NotContains(t, all[1].Text, "secret")
-	assert.NotContains(t, Maintenance{}.Notices(n, false)[1].Text, "tickets")
+	assert.NotContains(t, Maintenance{}.Notices(n, node.Meta{}, Shown{})[1].Text, "tickets")
+}
+
+func TestANoticeNamesAnAuthorOnlyToThoseWhoMayKnow(t *testing.T) { // A2
+	n := heldBy(node.Hold{Kind: node.HoldBatch, Author: "ann", Reason: "fan"})
+	assert.Contains(t, Maintenance{}.Notices(n, node.Meta{}, Shown{Authors: true})[0].Text, "ann has set it")
+	assert.Contains(t, Maintenance{}.Notices(n, node.Meta{}, Shown{})[0].Text, "somebody has set it")
 }

@@ -37,6 +37,9 @@ type Job struct {
 	DryRun      bool    `json:"dry_run"`
 	ExpectInUse *int    `json:"expect_in_use,omitempty"`
 
+	KeepsOff   bool   `json:"keeps_off,omitempty"`
+	StopReason string `json:"stop_reason,omitempty"`
+
 	User       string    `json:"user,omitempty"`
 	Project    string    `json:"project,omitempty"`
 	RequestID  string    `json:"request_id"`
@@ -71,6 +74,7 @@ func ShowJob(j *inventory.Job) Job {
 		UUID: j.UUID, State: j.State, Reason: j.Reason, Counts: c,
 		Selector: s.ShownSelector(), Verb: s.Verb, Target: s.Target, Concurrency: s.Concurrency, WaveSize: s.WaveSize,
 		Interval: s.Interval.Seconds(), Timeout: s.Timeout.Seconds(), Wait: s.Wait, DryRun: s.DryRun, ExpectInUse: s.ExpectInUse,
+		KeepsOff: s.KeepsOff, StopReason: s.StopReason,
 		User: j.User, Project: j.Project, RequestID: j.RequestID, Conductor: j.Runner.Name, RetryOf: j.RetryOf, RetriedBy: j.RetriedBy,
 		CreatedAt: j.CreatedAt, UpdatedAt: j.UpdatedAt, FinishedAt: j.FinishedAt,
 	}
