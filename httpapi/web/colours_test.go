@@ -74,7 +74,7 @@ func TestStateColoursDifferForColourBlindPeople(t *testing.T) {
 	const least = 0.1
 	require.Less(t, distance(sights["deuteranopia"], linear("d62728"), linear("2ca02c")), least, "the usual red and green must fail")
 	for _, together := range [][]string{
-		{"s-on", "s-off", "s-moving", "s-held", "s-fault", "s-unknown"},
+		{"s-on", "s-off", "s-moving", "s-held", "s-fault", "s-unknown", "s-stopped"},
 		{"c-0", "c-1", "c-2", "c-3", "c-4"}, // owners and conductors
 		{"q-0", "s-fault"},                  // freshness
 	} {

@@ -198,7 +198,9 @@ func (o order) byDashboard(s *site, want sentences) {
 	p.press("a", o.menu)
 	p.click(o.item)
 	if o.reason != "" {
-		p.fill("[name=reason]", o.reason)
+		p.sees("dialog .cause", o.reason)
+		p.until(`$$("dialog .cause").every(e => e.innerText.includes(%q) === e.control.checked || e.click())`, o.reason)
+		p.until(`($("dialog .cause :checked").focus(), true)`)
 	}
 	p.shows("dialog", want.plan)
 

@@ -34,6 +34,12 @@ func (p *tab) losesAnswer(path string) {
 	}))(window.fetch.bind(window))`, path)
 }
 
+// ticks clicks the choice of a dialog that has a text.
+func (p *tab) ticks(text string) {
+	p.t.Helper()
+	p.until(`$$("dialog .cause").some(e => e.innerText.includes(%q) && (e.click(), true))`, text)
+}
+
 func (s *site) switchOff(name string) {
 	require.NoError(s.t, s.api.SetPower(s.t.Context(), name, node.PowerOff, 0))
 	_, err := s.api.WaitPower(s.t.Context(), name, node.PowerOff)
@@ -74,7 +80,7 @@ func TestOnePersonsMaintenanceLeavesAnothers(t *testing.T) {
 	p.click("Maintenance")
 	p.click("Clear maintenance")
 	p.until(`$$("dialog .cause").length === 4 && $("dialog [type=submit]").disabled`)
-	p.until(`$$("dialog .cause").some(e => e.innerText.includes("DIMM") && (e.click(), true))`)
+	p.ticks("DIMM")
 	p.auditOnBoth("causes-dialog")
 	p.click("End it")
 	p.sees(".notice", "r1n1 stays in maintenance")
@@ -93,15 +99,44 @@ func TestOneReasonOfSeveralNodesEndsAlone(t *testing.T) {
 	p.sees("#total", "^2 nodes")
 	p.press("a", "m")
 	p.click("Clear maintenance")
-	p.fill("[name=reason]", "swich")
-	p.sees("dialog .error", "swich")
-	p.until(`$("dialog [type=submit]").disabled`)
-	p.fill("[name=reason]", "switch")
+	p.ticks("fan")
 	p.sees("dialog .error", "^r1n1: The node stays in maintenance.*fan")
-	p.press(kb.Enter)
+	p.click("Clear maintenance")
 	p.sees(".notice", "job started")
 	s.jobs()
 	assert.Equal(t, []string{"fan", "false"}, []string{s.field("r1n1", "maintenance_reason"), s.field("r1n2", "maintenance")})
+}
+
+func TestEndingTheMaintenanceOfSeveralNodesChoosesTheUsersOwn(t *testing.T) {
+	s := newSite(t, 1, withUsers(t)...).enroll(3, 3)
+	for _, user := range []string{"admin", "operator"} {
+		for name, reason := range map[string]string{"r1n1": "repair", "r1n2": "repair", "r1n3": ""} {
+			require.NoError(t, s.as(user).InBatch().SetMaintenance(t.Context(), name, reason))
+		}
+	}
+	p := browse(t, s.url()+"/ui/#nodes").signIn("operator")
+	p.press("a", "m")
+	p.click("Clear maintenance")
+	p.until(`$$("dialog .cause:has(:checked)").map(e => e.innerText).join() === "set by operator: repair (2 nodes),set by operator (1 node)"`)
+	p.auditOnBoth("own-causes")
+	p.click("Clear maintenance")
+	p.until(`!$("dialog[open]")`)
+
+	for _, name := range []string{"r1n1", "r1n3"} {
+		p.visit("node=" + name)
+		p.sees("h1", name)
+		p.until(`/set by admin/.test($(".node-obstacles").innerText) && !/operator/.test($(".node-obstacles dd").innerText)`)
+	}
+
+	p.visit("nodes")
+	p.press("a", "m")
+	p.click("Clear maintenance")
+	p.until(`$$("dialog .cause").length === 3 && $("dialog [type=submit]").disabled`)
+	p.ticks("All causes")
+	p.sees("dialog .error", "because admin has set it.*would end that")
+	p.audit("all-causes")
+	p.click("Clear maintenance")
+	p.counts("maintenance", "0")
 }
 
 func TestADialogsRepeatGetsTheFirstOutcome(t *testing.T) {

@@ -2,11 +2,11 @@
 // SPDX-License-Identifier: Apache-2.0
 
 import type { Obstacle } from "../api/types";
-import { type Action, applies, MENUS, recipients, subject } from "../model/actions";
+import { type Action, applies, EMERGENCY_STOP, MENUS, recipients, subject } from "../model/actions";
 import { stopping, titlesOf } from "../model/obstacles";
 import type { Row } from "../model/row";
 import { report } from "../state/notice";
-import { may } from "../state/session";
+import { may, me } from "../state/session";
 import { openDialog, Statement } from "../ui/Dialog";
 import { Menu, type MenuItem } from "../ui/Menu";
 import { CausesForm } from "./CausesForm";
@@ -15,9 +15,17 @@ import { InputsForm, type Order, Refusal } from "./Confirmation";
 import { DeployForm } from "./DeployForm";
 import { Obstacles } from "./Obstacles";
 import { perform } from "./perform";
-import { PowerOffForm } from "./PowerOffForm";
+import { RestoreForm, ShutdownForm, StopForm } from "./StopForms";
 
-const FORMS = { causes: CausesForm, clean: CleanForm, deploy: DeployForm, inputs: InputsForm, off: PowerOffForm };
+const FORMS = {
+  causes: CausesForm,
+  clean: CleanForm,
+  deploy: DeployForm,
+  inputs: InputsForm,
+  off: ShutdownForm,
+  restore: RestoreForm,
+  stop: StopForm,
+};
 
 async function openFirmwareForm(action: Action, chosen: Row[], rows: Row[]) {
   const { FirmwareForm } = await import("../shell/laterPages");
@@ -31,7 +39,7 @@ async function openFreeForm(order: Order) {
 
 function begin(action: Action, chosen: Row[]) {
   const { rows, refused } = recipients(action, chosen);
-  if (chosen.length === 1 && !action.warning && !action.inputs) return report(perform(action, chosen));
+  if (chosen.length === 1 && !action.warning && !action.inputs && !action.form) return report(perform(action, chosen));
   if (rows.length === 0 && refused.length > 0)
     return openDialog(
       `${action.label}: ${subject(refused)}`,
@@ -55,9 +63,7 @@ function itemOf(action: Action, rows: Row[], obstacles: Obstacle[]): MenuItem {
         <Obstacles obstacles={obstacles} />
       </Statement>,
     );
-  // No obstacle stops "keep off", and that dialog lists them too.
-  const run = action.form === "off" ? () => begin(action, rows) : explain;
-  return { label: action.label, refusal: titlesOf(obstacles), run };
+  return { label: action.label, refusal: titlesOf(obstacles), run: explain };
 }
 
 /** The menus of what the user may do with some nodes. The obstacles are those of a single node. */
@@ -65,7 +71,7 @@ export function Actions({ rows, obstacles }: { rows: Row[]; obstacles: Obstacle[
   return (
     <>
       {MENUS.map(({ label, shortcut, actions }) => {
-        const allowed = actions.filter((action) => may(action.rule));
+        const allowed = actions.filter((action) => may(action.rule) && (action !== EMERGENCY_STOP || me.value?.system));
         const items = allowed
           .filter((action) => rows.some((row) => applies(action, row)))
           .map((action) => itemOf(action, rows, stopping(action, obstacles)));

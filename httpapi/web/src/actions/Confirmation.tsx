@@ -67,7 +67,7 @@ export function JobOptions({ wave = "all", failures = "any" }) {
 export function TypedCheck({ action, rows }: { action: Action; rows: Row[] }) {
   if (!needsTyping(action, rows)) return null;
   if (rows.length === 1) return <NameCheck name={rows[0].name} />;
-  // A number that is typed at once must not become the reason to keep machines off.
+  // A number that is typed at once must not become the time for a shutdown.
   return <CountCheck count={rows.length} autofocus={action.form === "off"} />;
 }
 
@@ -75,6 +75,8 @@ interface Props {
   order: Order;
   /** The label of the submit button, if it is not the action's. */
   submit?: string;
+  /** The user has yet to choose something. */
+  incomplete?: boolean;
   /** Returns the arguments that decide what is lost, or nothing while the user has not chosen them. */
   planArgs: (values: Values) => Args | undefined;
   onSubmit: (values: Values) => Promise<unknown>;
@@ -82,11 +84,18 @@ interface Props {
 }
 
 /** The form around an action's fields. It says which nodes are affected and what they lose. */
-export function Confirmation({ order: { action, rows, refused, skipped }, submit = action.label, planArgs, onSubmit, children }: Props) {
+export function Confirmation({
+  order: { action, rows, refused, skipped },
+  submit = action.label,
+  incomplete,
+  planArgs,
+  onSubmit,
+  children,
+}: Props) {
   const many = rows.length > 1;
   const active = rows.filter((row) => row.provision === "active");
   const [values, setValues] = useState<Values>({});
-  const meetsHolds = many && action.verb === "maintenance";
+  const meetsHolds = many && (action.verb === "maintenance" || (action.verb === "power" && rows.some((row) => row.keptOff)));
   const args = canHarm(action) || meetsHolds ? planArgs(values) : undefined;
   const forecast = useForecast(JSON.stringify(args), () => planOf(action, rows, args!));
   const refusal = forecast.plan?.refusal;
@@ -101,7 +110,14 @@ export function Confirmation({ order: { action, rows, refused, skipped }, submit
   }
 
   return (
-    <Form submit={submit} danger={!!action.warning} disabled={stopped} onCancel={closeDialog} onInput={setValues} onSubmit={send}>
+    <Form
+      submit={submit}
+      danger={!!action.warning}
+      disabled={stopped || incomplete}
+      onCancel={closeDialog}
+      onInput={setValues}
+      onSubmit={send}
+    >
       {many && <p class="mono">{someNames(rows, 6)}</p>}
       {skipped > 0 && <p class="muted">Left out because of their provision state: {number(skipped)}.</p>}
       {refused.length > 0 && <Refusal rows={refused} />}

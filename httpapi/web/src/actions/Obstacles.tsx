@@ -1,9 +1,9 @@
 // Copyright 2026 The Ferrite Authors
 // SPDX-License-Identifier: Apache-2.0
 
-import type { MaintenanceCause, NodeObstacles, Obstacle } from "../api/types";
+import type { NodeObstacles, Obstacle } from "../api/types";
 import { dateTime } from "../model/format";
-import { firstLine } from "../model/message";
+import { causeText } from "../model/obstacles";
 import { nodeHref } from "../model/route";
 import type { Row } from "../model/row";
 import { holds } from "../state/holds";
@@ -17,10 +17,6 @@ export function useObstacles(row?: Row): Obstacle[] {
   // The last answer may be that of the node that was shown before.
   return data && data.node_uuid === row?.uuid ? data.obstacles.filter(({ kind }) => kind !== "operation") : [];
 }
-
-/** Says who or what keeps a node in maintenance, and why. The reason of a power failure is a long account. */
-export const causeText = ({ kind, title, author, reason }: MaintenanceCause) =>
-  (author ? `set by ${author}` : title) + (reason && `: ${kind === "power_failure" ? firstLine(reason) : reason}`);
 
 /** Lists obstacles with their reasons, and how each ends. */
 export function Obstacles({ obstacles }: { obstacles: Obstacle[] }) {

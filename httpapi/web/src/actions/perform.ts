@@ -25,7 +25,7 @@ export const jobOptions = (values: Values) =>
 export async function perform(action: Action, rows: Row[], args: Args = {}, values: Values = {}) {
   if (rows.length === 1) {
     await sendAction(action, rows[0], args);
-    if (action.verb === "power") return void report(followPower(action.label, rows[0]));
+    if (action.verb === "power") return void report(followPower(action, rows[0]));
     return announce(`${action.label}: accepted for ${rows[0].name}.`);
   }
   const job = await startJob(action, rows, args, jobOptions(values));

@@ -5,7 +5,7 @@ import { type Action, imagePatch, loginPatch, selectorOf } from "../model/action
 import type { Row } from "../model/row";
 import { change } from "./changes";
 import { get, list, request } from "./http";
-import type { Job, NodeDetail, Plan } from "./types";
+import type { Causes, Job, NodeDetail, Plan } from "./types";
 
 /** The arguments of an action. */
 export type Args = Record<string, unknown>;
@@ -51,6 +51,15 @@ async function jobBody({ verb, target, sets, args: fixed }: Action, rows: Row[],
 /** Asks what an action would cost, and changes nothing. */
 export const planOf = async (action: Action, rows: Row[], inputs: Args, options: Options = {}) =>
   request<Plan>("POST", "x/plan", { ...(await jobBody(action, rows, inputs)), ...options });
+
+/** The longest selector that is sent in a URL, which proxies limit. */
+const MAX_IN_URL = 1500;
+
+/** Reads why the nodes of a selector are in maintenance, or kept off. Only the GET is open to readers, and works without a quorum. */
+export const causesOf = (obstacle: "maintenance" | "kept_off", selector: string) =>
+  selector.length > MAX_IN_URL
+    ? request<Causes>("POST", "x/causes", { obstacle, selector })
+    : get<Causes>(`x/causes?${new URLSearchParams({ obstacle, selector })}`);
 
 /** Starts a bulk job that sends an action to many nodes. */
 export const startJob = async (action: Action, rows: Row[], inputs: Args, options: Options) =>

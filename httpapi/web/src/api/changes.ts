@@ -48,7 +48,7 @@ export async function change<T = void>(method: string, path: string, body?: Reco
     scope.keys.delete(what);
     return answer;
   } catch (error) {
-    const refusal = error instanceof APIError && error.status >= 400 && error.status < 500 ? error : undefined;
+    const refusal = error instanceof APIError && error.unchanged ? error : undefined;
     scope.unanswered ||= !refusal;
     if (refusal?.code === "in_use_exceeded") outdatedPlans.value++;
     if (refusal?.code !== "idempotency_key_reused") throw error;

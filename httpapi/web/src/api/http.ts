@@ -10,6 +10,8 @@ export class APIError extends Error {
     message: string,
     /** The conductor's name for the cause, or "". */
     readonly code = "",
+    /** Whether the request is known to have changed nothing. */
+    readonly unchanged = status >= 400 && status < 500,
   ) {
     super(message);
   }
@@ -48,7 +50,8 @@ function refusal(response: Response, body: string): APIError {
   try {
     const answer = JSON.parse(body);
     const message = answer.error?.message ?? JSON.parse(answer.error_message).faultstring;
-    return new APIError(response.status, message, response.headers.get("Ferrite-Error-Code") ?? "");
+    const { status, headers } = response;
+    return new APIError(status, message, headers.get("Ferrite-Error-Code") ?? "", status < 500 || headers.has("Ferrite-Unchanged"));
   } catch {
     return new APIError(response.status, `The server answered ${response.status} ${response.statusText}.`);
   }

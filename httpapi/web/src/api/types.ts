@@ -182,6 +182,10 @@ export interface Job {
   dry_run: boolean;
   created_at: string;
   retried_by?: string;
+  finished_at?: string;
+  /** Whether it is an emergency stop. */
+  keeps_off?: boolean;
+  stop_reason?: string;
   counts: Record<"total" | "pending" | "running" | "succeeded" | "failed" | "unconfirmed" | "skipped", number>;
 }
 
@@ -230,6 +234,7 @@ export interface JobNode {
   uuid?: string;
   name?: string;
   state: string;
+  code?: string;
   error?: string;
   /** The error in an operator's words, if those differ. */
   message?: string;
@@ -284,15 +289,24 @@ export interface Obstacle {
   command?: string;
   /** The requests that it stops, named as in a job. */
   stops?: { verb: string; target?: string }[];
-  causes?: MaintenanceCause[];
+  causes?: Cause[];
 }
 
-/** One of the things that keep a node in maintenance. */
-export interface MaintenanceCause {
+/** One of the things that keep a node in maintenance, or its machine off. */
+export interface Cause {
   kind: string;
   title: string;
   author?: string;
   reason: string;
+  since?: string;
+  /** In a list for several nodes: how many have it. */
+  count?: number;
+}
+
+/** The causes of one kind of obstacle, for several nodes. */
+export interface Causes {
+  causes: Cause[];
+  omitted?: number;
 }
 
 /** All obstacles of a node, the most serious first. */

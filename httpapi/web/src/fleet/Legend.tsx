@@ -39,7 +39,7 @@ export function Legend({ colouring: { categories, counts }, children }: { colour
         </li>
       )}
       {categories.map(({ label, token, shape, term = "" }, n) => (
-        <li key={term}>
+        <li key={term} hidden={shape === "stopped" && !counts[n] && !terms.includes(term)}>
           <a href={links[n]} aria-current={terms.includes(term)} title={label}>
             <Mark status={shape} token={token} />
             <span class="clip">{label}</span> <strong>{number(counts[n])}</strong>

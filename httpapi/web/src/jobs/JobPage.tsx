@@ -69,6 +69,13 @@ function DryRunLosses({ job }: { job: Job }) {
   );
 }
 
+/** Says what the state of a node's result does not. */
+function remarkOn(job: Job, { state, code, unchanged }: JobNode) {
+  if (job.target !== "restore") return unchanged && " (already up to date)";
+  if (state === "skipped" && code === "left_off") return " (ran, and stays off)";
+  return code === "kept_off" ? " (kept off for another reason)" : unchanged && " (was not kept off)";
+}
+
 /** One bulk job with its results by node. */
 export function JobPage({ id }: { id: string }) {
   const path = `x/bulk/${encodeURIComponent(id)}`;
@@ -130,7 +137,7 @@ export function JobPage({ id }: { id: string }) {
                   <td>
                     <Mark status={jobStatus(shownState(job, node.state))} />
                     {shownState(job, node.state)}
-                    {node.unchanged && (job.target === "restore" ? " (was not kept off)" : " (already up to date)")}
+                    {remarkOn(job, node)}
                   </td>
                   <td class="wide">
                     <Message text={node.message ?? node.error ?? ""} />

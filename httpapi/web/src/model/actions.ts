@@ -32,7 +32,7 @@ export interface Action {
   disks?: true;
   inputs?: Input[];
   /** The dialog of an action that needs more than inputs. */
-  form?: "causes" | "clean" | "deploy" | "firmware" | "free" | "off";
+  form?: "causes" | "clean" | "deploy" | "firmware" | "free" | "off" | "restore" | "stop";
   /** The provision states in which the action is offered; all if omitted. The server has the last word. */
   from?: string[];
 }
@@ -65,6 +65,18 @@ export const UPDATE_FIRMWARE: Action = {
   form: "firmware",
 };
 
+/** A power-off that keeps machines off. No obstacle stops it. */
+export const EMERGENCY_STOP: Action = {
+  ...power("Emergency stop", "power off", "The machines are switched off, and nobody can start them until their power is restored."),
+  form: "stop",
+};
+
+/** The end of one reason of an emergency stop. */
+export const RESTORE_POWER: Action = {
+  ...power("Restore power", "restore", "One reason ends. Machines without another may run again, and those that ran before are started."),
+  form: "restore",
+};
+
 /** The action menus with their shortcuts. */
 export const MENUS: { label: string; shortcut: string; actions: Action[] }[] = [
   {
@@ -72,11 +84,12 @@ export const MENUS: { label: string; shortcut: string; actions: Action[] }[] = [
     shortcut: "p",
     actions: [
       power("Power on", "power on"),
-      { ...power("Power off", "power off", "Power is cut without a shutdown."), form: "off" },
+      power("Power off", "power off", "Power is cut without a shutdown."),
       power("Reboot", "rebooting", "Power is cycled without a shutdown."),
       { ...power("Soft power off", "soft power off", "The operating system shuts down."), form: "off" },
       power("Soft reboot", "soft rebooting", "The operating system restarts."),
-      power("Restore power", "restore", "Machines that are kept off may run again, and those that ran before are started."),
+      EMERGENCY_STOP,
+      RESTORE_POWER,
     ],
   },
   {
@@ -147,7 +160,6 @@ export const MENUS: { label: string; shortcut: string; actions: Action[] }[] = [
         verb: "maintenance",
         target: "off",
         rule: "node:clear_maintenance",
-        inputs: [{ name: "reason", label: "The one reason that ends, or nothing for all causes" }],
         form: "causes",
       },
       {

@@ -29,7 +29,8 @@ const alarmOf = (row: Row) => (row.health === "critical" ? row.alarms.join(" · 
 function reasonOf(row: Row, alarm: string): string {
   if (row.status === "fault")
     return row.error || row.maintenanceReason || row.fault || (row.phase === "fault" ? row.provision : "power error");
-  if (row.status === "held") return "";
+  if (row.keptOff && row.power !== "power off" && !row.targetPower) return row.error || "Kept off, but not off yet.";
+  if (row.held) return row.stayedOff ? "It ran before, and has stayed off. Request a power-on, or a power-off to leave it so." : "";
   if (row.status === "moving") return alarm;
   return row.overdue ? "The BMC has stopped confirming the power state." : alarm || row.error;
 }

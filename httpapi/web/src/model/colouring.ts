@@ -6,7 +6,7 @@ import { term } from "./filter";
 import { AGE_LABELS, ageClass } from "./freshness";
 import { type Health, HEALTH_SHAPES, HEALTHS } from "./health";
 import type { Row } from "./row";
-import { PHASE_LABELS, type Shape, type Status, STATUS_LABELS, STATUSES } from "./status";
+import { PHASE_LABELS, PHASES, type Shape, type Status, STATUS_LABELS, STATUSES } from "./status";
 import { Tally } from "./tally";
 
 /** What the map can be coloured by. */
@@ -37,8 +37,8 @@ const SERIES_COLOURS = 5;
 /** Returns the colour token for the nth value of a field without an order. */
 export const seriesToken = (n: number) => `--c-${n % SERIES_COLOURS}`;
 
-const statusCategories = (key: string, labels: Record<Status, string>) =>
-  STATUSES.map((shape) => ({ label: labels[shape], token: `--s-${shape}`, shape, term: term(key, labels[shape]) }));
+const statusCategories = <S extends Status>(key: string, statuses: readonly S[], labels: Record<S, string>) =>
+  statuses.map((shape) => ({ label: labels[shape], token: `--s-${shape}`, shape, term: term(key, labels[shape]) }));
 
 /** Gives the most frequent values a colour each. */
 function byValue(rows: Row[], key: "conductor" | "owner"): Scheme {
@@ -71,7 +71,7 @@ function healthCategory(health: Health): Category {
 export function schemeOf(mode: string, rows: () => Row[]): Scheme {
   switch (mode) {
     case "provision":
-      return [statusCategories("phase", PHASE_LABELS), (row) => STATUSES.indexOf(row.phase)];
+      return [statusCategories("phase", PHASES, PHASE_LABELS), (row) => PHASES.indexOf(row.phase)];
     case "health":
       return [HEALTHS.map(healthCategory), (row) => HEALTHS.indexOf(row.health ?? "unknown")];
     case "freshness":
@@ -80,7 +80,7 @@ export function schemeOf(mode: string, rows: () => Row[]): Scheme {
     case "owner":
       return byValue(rows(), mode);
     default:
-      return [statusCategories("state", STATUS_LABELS), (row) => STATUSES.indexOf(row.status)];
+      return [statusCategories("state", STATUSES, STATUS_LABELS), (row) => STATUSES.indexOf(row.status)];
   }
 }
 

@@ -2,17 +2,20 @@
 // SPDX-License-Identifier: Apache-2.0
 
 import type { APIToken } from "../api/tokens";
-import type { Doubt, TeardownLimit } from "../api/types";
-import { type Fleet, nodeReader } from "./columns";
-import { count, number, some, text } from "./format";
+import type { Cause, Causes, Doubt, Job, TeardownLimit } from "../api/types";
+import { count, number, some } from "./format";
+import { causeText } from "./obstacles";
 import { href } from "./route";
+import type { Row } from "./row";
 
 /** Something that holds work up in the whole cluster, or keeps machines off, until an admin ends it. */
 export interface Hold {
   title: string;
   text: string;
   since?: string;
-  command: string;
+  command?: string;
+  /** Lines below the text. */
+  details?: string[];
   /** The machines that it holds, if not the whole cluster. */
   reach?: string;
   /** The page that says more. */
@@ -24,34 +27,40 @@ export interface HoldFacts {
   doubt?: Doubt;
   limit?: TeardownLimit;
   tokens?: APIToken[];
-  /** The machines that are kept off, with the columns power_state and kept_off_reason. */
-  keptOff?: Fleet;
+  /** The machines that are kept off, and why. */
+  keptOff?: Row[];
+  stops?: Causes;
+  /** The newest first. */
+  jobs?: Job[];
 }
 
-function keptOffHold(fleet: Fleet): Hold {
-  const read = nodeReader(fleet);
-  const reasons = new Set<string>();
-  let notOff = 0;
-  for (let n = 0; n < fleet.count; n++) {
-    const { power_state, kept_off_reason } = read(n);
-    if (kept_off_reason) reasons.add(text(kept_off_reason));
-    if (power_state !== "power off") notOff++;
-  }
+/** Says how many machines the last job of a stop has not reached, or returns "". */
+function unreached({ reason, author, since = "" }: Cause, jobs: Job[]): string {
+  const job = jobs.find((job) => job.stop_reason === reason && !job.dry_run && (!author || !job.user || job.user === author));
+  if (!job || Date.parse(job.finished_at ?? "") < Date.parse(since)) return "";
+  const { pending, skipped } = job.counts;
+  if (pending) return ` Its job has yet to reach ${count(pending, "machine")}.`;
+  return skipped ? ` Its job ended early, and did not stop ${count(skipped, "other machine")}.` : "";
+}
 
-  const reach = count(fleet.count, "machine");
-  const why = reasons.size > 0 ? `: ${some([...reasons], 2)}` : "";
+function keptOffHold(rows: Row[], { causes, omitted }: Causes, jobs: Job[]): Hold {
+  const reach = count(rows.length, "machine");
+  const notOff = rows.filter((row) => row.power !== "power off" || row.overdue).length;
   return {
-    title: "Kept off",
-    text: `${reach}${why}. ${notOff ? `Not off yet: ${number(notOff)}.` : "All are off."} An operator restores them:`,
-    command: "ferrite node power restore --select kept_off=true",
+    title: "Emergency stop",
+    text: `${reach} kept off. Of these, ${notOff ? `${number(notOff)} may still run` : "none runs"}.`,
+    details: [
+      ...causes.map((cause) => `${causeText(cause)}.${unreached(cause, jobs)}`),
+      ...(omitted ? [`${count(omitted, "more reason")}.`] : []),
+    ],
     reach,
-    link: href("nodes", { q: "kept_off=true", columns: "name,power,provision,kept_off_reason,note" }),
+    link: href("nodes", { q: "kept_off=true", columns: "name,power,provision,note" }),
   };
 }
 
 /** Lists what holds the cluster up, the most serious first. */
-export function holdsOf({ doubt, limit, tokens = [], keptOff }: HoldFacts): Hold[] {
-  const holds = keptOff?.count ? [keptOffHold(keptOff)] : [];
+export function holdsOf({ doubt, limit, tokens = [], keptOff = [], stops = { causes: [] }, jobs = [] }: HoldFacts): Hold[] {
+  const holds = keptOff.length > 0 ? [keptOffHold(keptOff, stops, jobs)] : [];
   if (doubt?.open)
     holds.push({
       title: "Doubt",

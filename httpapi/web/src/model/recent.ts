@@ -20,11 +20,12 @@ const MAX_LINES = 12;
 const COLLECT_MS = 60_000;
 
 /** Describes a change of a node's states, or returns "". Of a provision operation only the start and the end count. */
-export function describeChange(before: Pick<Row, "provision" | "maintenance" | "power">, after: Row): string {
+export function describeChange(before: Pick<Row, "provision" | "keptOff" | "held" | "power">, after: Row): string {
   if (!before.provision) return "enrolled";
   const midway = after.phase === "moving" && phaseOf(before.provision) === "moving";
   if (before.provision !== after.provision && !midway) return `${before.provision} → ${after.provision}`;
-  if (before.maintenance !== after.maintenance) return after.maintenance ? after.fault || "maintenance set" : "maintenance cleared";
+  if (!before.keptOff !== !after.keptOff) return after.keptOff ? "kept off" : "no longer kept off";
+  if (before.held !== after.held) return after.held ? after.fault || "maintenance set" : "maintenance cleared";
   return before.power !== after.power && !midway ? `power ${powerLabel(after.power)}` : "";
 }
 

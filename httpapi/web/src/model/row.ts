@@ -6,7 +6,7 @@ import { text } from "./format";
 import { UNKNOWN_MACHINE } from "./hardware";
 import type { Health } from "./health";
 import { type Place, placeOf } from "./place";
-import { phaseOf, powerStatus, type Status } from "./status";
+import { type Phase, phaseOf, powerStatus, type Status } from "./status";
 
 /** The fields that the dashboard keeps for every node. */
 export const ROW_FIELDS = [
@@ -16,6 +16,8 @@ export const ROW_FIELDS = [
   "provision_state",
   "maintenance",
   "maintenance_reason",
+  "kept_off_reason",
+  "stayed_off",
   "fault",
   "last_error",
   "conductor",
@@ -53,6 +55,10 @@ export class Row implements Place {
   provision = "";
   maintenance = false;
   maintenanceReason = "";
+  /** The reasons of the emergency stops that keep the machine off, or "". */
+  keptOff = "";
+  /** Whether the machine ran before a stop or a power failure, and has not been started again. */
+  stayedOff = false;
   fault = "";
   error = "";
   conductor = "";
@@ -86,7 +92,7 @@ export class Row implements Place {
   /** When this page last saw the node in a state that the power sync skips, by performance.now(). */
   skippedAt: number | undefined = undefined;
   status: Status = "unknown";
-  phase: Status = "unknown";
+  phase: Phase = "unknown";
 
   /** The id is the UUID without hyphens, because few of the UUIDs are ever shown. */
   constructor(readonly id: string) {}
@@ -95,8 +101,13 @@ export class Row implements Place {
     return uuidOf(this.id);
   }
 
+  /** Whether the node is known to be in maintenance. The API also shows that for any available node that is kept off. */
+  get held() {
+    return this.maintenance && !(this.keptOff && this.provision === "available" && !this.fault);
+  }
+
   private get synced() {
-    return !this.maintenance && this.provision !== "enroll" && this.phase !== "moving";
+    return !this.held && this.provision !== "enroll" && this.phase !== "moving";
   }
 
   /** Replaces the row's fields and reports whether its name or place changed. */
@@ -117,6 +128,8 @@ export class Row implements Place {
     this.provision = text(fields.provision_state);
     this.maintenance = fields.maintenance === true;
     this.maintenanceReason = text(fields.maintenance_reason);
+    this.keptOff = text(fields.kept_off_reason);
+    this.stayedOff = text(fields.stayed_off) === "true";
     this.fault = text(fields.fault);
     this.error = text(fields.last_error);
     this.conductor = text(fields.conductor);
@@ -146,7 +159,10 @@ export class Row implements Place {
 /** Gives a node exactly one state. Maintenance set by an operator hides a failure, because somebody has seen it. */
 function statusOf(row: Row): Status {
   if (row.fault) return "fault";
-  if (row.maintenance) return "held";
+  // Somebody may take this mark as leave to open the machine, so it needs a machine that is known to be off.
+  const stopped = row.keptOff && row.power === "power off" && !row.overdue;
+  if (stopped && (row.held || row.phase !== "fault")) return "stopped";
+  if (row.held) return "held";
   if (row.phase === "fault") return "fault";
   if (row.targetPower || row.phase === "moving") return "moving";
   return row.overdue ? "unknown" : powerStatus(row.power);

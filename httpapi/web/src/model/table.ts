@@ -82,11 +82,12 @@ export const GROUPINGS = new Map<string, (row: Row) => string>([
   ["conductor", (row) => row.conductor],
 ]);
 
-/** Joins a node's maintenance reason, its last error and the causes of its problems. */
+/** Joins a node's reasons for a stop and for maintenance, its last error and the causes of its problems. */
 export function noteOf(row: Row): string {
-  if (!row.maintenance && !row.error) return row.causes.join(" · ");
-  const held = row.maintenance ? [row.fault || "maintenance", brief(row, row.maintenanceReason)] : [];
-  return [...new Set([...held, brief(row, row.error), ...row.causes])].filter(Boolean).join(" · ");
+  if (!row.keptOff && !row.held && !row.error) return row.causes.join(" · ");
+  const stopped = row.keptOff && `kept off: ${row.keptOff}`;
+  const held = row.held ? [row.fault || "maintenance", brief(row, row.maintenanceReason)] : [];
+  return [...new Set([stopped, ...held, brief(row, row.error), ...row.causes])].filter(Boolean).join(" · ");
 }
 
 /** Returns the rows that a line stands for. */

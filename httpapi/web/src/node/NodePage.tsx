@@ -104,15 +104,15 @@ export function NodePage({ id }: { id: string }) {
             allocated to {allocation}
           </span>
         )}
-        {obstacles.some(({ kind }) => kind === "kept_off") && (
+        {row.keptOff && (
           <span class="chip">
-            <Mark status="held" />
+            <Mark status="stopped" />
             kept off
           </span>
         )}
-        {row.maintenance && (
+        {(row.held || obstacles.some(({ kind, causes }) => kind === "maintenance" && causes)) && (
           <span class="chip">
-            <Mark status={row.status} />
+            <Mark status={row.fault ? "fault" : "held"} />
             maintenance
           </span>
         )}

@@ -31,7 +31,7 @@ function NextStep({ row }: { row: Row }) {
 export function Progress({ row, events }: { row: Row; events: TimelineEvent[] }) {
   const steps = row.phase === "moving" || row.phase === "fault" || row.provision.endsWith(" hold") ? stepsReached(events) : [];
   const problem = row.error || failureOf(row);
-  const reason = !problem.includes(row.maintenanceReason) && row.maintenanceReason;
+  const reason = row.held && !problem.includes(row.maintenanceReason) && row.maintenanceReason;
   if (!steps.length && !problem && !reason) return null;
   return (
     <section class="progress" aria-label="Steps and problems" tabIndex={0}>

@@ -61,8 +61,8 @@ export function Heading({ sort }: { sort: string }) {
 }
 
 function noteShape(row: Row): Shape {
-  if (row.status === "held") return "held";
-  const isOnlyWarning = row.health === "warning" && !row.error && !row.maintenance;
+  if (row.status === "held" || row.status === "stopped") return row.status;
+  const isOnlyWarning = (row.health === "warning" || (row.keptOff && row.status === "moving")) && !row.error && !row.held;
   return isOnlyWarning ? "warning" : "fault";
 }
 

@@ -135,7 +135,7 @@ export function applyNodeChanges(changes: Change[]) {
   for (const { uuid, fields = {}, removed } of changes) {
     const id = idOf(uuid);
     const row = byID().get(id) ?? new Row(id);
-    const before = { provision: row.provision, maintenance: row.maintenance, power: row.power };
+    const before = { provision: row.provision, keptOff: row.keptOff, held: row.held, power: row.power };
     if (removed) byID().delete(id);
     else byID().set(id, row);
     change(row, () => {

@@ -14,7 +14,7 @@ import { HARDWARE_FIELDS, machineOf } from "../model/hardware";
 import { HEALTH_FIELD, toHealth } from "../model/health";
 import { listed, liveColumnsRead, readSelected, readWantedFields, selector, wantedFields } from "./fields";
 import { loaded, mergeAllocations, mergeColumns, rows } from "./fleet";
-import { readHolds } from "./holds";
+import { keptOff, readHolds, readStops } from "./holds";
 import { Poller } from "./poller";
 import { readProblems } from "./problems";
 import { query, route } from "./route";
@@ -78,6 +78,9 @@ const problemsPoller = new Poller(readProblems, pause);
 /** Keeps holds current. */
 export const holdsPoller = new Poller(readHolds, pause);
 
+const stopsPoller = new Poller(readStops, () => pause() / 5);
+const anyKeptOff = computed(() => keptOff.value.length > 0);
+
 /** Reads health and problems now, because a page knows that they have changed. */
 export function refreshHealth() {
   columnsPoller.refresh();
@@ -101,6 +104,7 @@ export function startPolling() {
     sessionPoller,
     problemsPoller,
     holdsPoller,
+    stopsPoller,
     allocationsPoller,
   ];
   effect(() => {
@@ -109,6 +113,7 @@ export function startPolling() {
   });
   wantedFields.subscribe(() => loaded.peek() && fieldsPoller.refresh());
   selector.subscribe(() => loaded.peek() && selectorPoller.refresh());
+  anyKeptOff.subscribe(() => stopsPoller.refresh());
   searching.subscribe((begun) => begun && allocationsPoller.refresh());
   onClusterPage.subscribe((open) => open && clusterPoller.refresh());
 }

@@ -39,6 +39,18 @@ export function useAPI<T>(path: string | false, pause = 0, version: unknown = 0)
   return result;
 }
 
+/** Reads something once, so that no choice of a dialog takes the place of the one that the user is making. */
+export function useOnce<T>(read: () => Promise<T>): Answer<T> {
+  const [result, setResult] = useState<Answer<T>>({});
+  useLayoutEffect(() => {
+    read().then(
+      (data) => setResult({ data }),
+      (error) => setResult({ error: messageOf(error) }),
+    );
+  }, []);
+  return result;
+}
+
 /** Follows the size of an element. */
 export function useSize(element: RefObject<HTMLElement | null>): Size {
   const [size, setSize] = useState({ width: 0, height: 0 });

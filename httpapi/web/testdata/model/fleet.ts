@@ -2,7 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
 import { selectorOf } from "../../src/model/actions";
-import { troubles } from "../../src/model/attention";
+import { problemOf, troubles } from "../../src/model/attention";
 import { compareNames } from "../../src/model/collections";
 import { colour } from "../../src/model/colouring";
 import { nodeReader, uuidOf } from "../../src/model/columns";
@@ -36,6 +36,13 @@ test("each node has one state", () => {
   equal(status({ provision_state: "wait call-back" }), "moving");
   equal(status({ target_power_state: "power off" }), "moving");
   equal(status({ power_state: null }), "unknown");
+});
+
+test("only a machine that is off has the mark of a stop", () => {
+  const keptOff = (power_state: string) =>
+    node("n", { kept_off_reason: "heat", maintenance: true, provision_state: "available", power_state });
+  equal([keptOff("power off").status, keptOff("power on").status], ["stopped", "on"]);
+  equal([problemOf(keptOff("power off")), problemOf(keptOff("power on"))], ["", "Kept off, but not off yet."]);
 });
 
 test("a node is unconfirmed after three rounds, unless the sync skips it", () => {
