@@ -41,10 +41,12 @@ const (
 // SyncSkipped reports why the power sync skips a node, "" = it does not (spec power.md section 4 row 4).
 func SyncSkipped(n *Node) string {
 	watched := n.KeptOff != nil && n.Fault != FaultPower // P15
+	row := n.ProvisionState.Row()
+	unsynced := row.NoSync && (row.Wait || !watched)
 	switch {
 	case n.Maintenance && !n.AwaitsFreeing() && !watched:
 		return "maintenance"
-	case n.ProvisionState.Row().NoSync, n.guardsSync(), n.Check.Withheld:
+	case unsynced, n.guardsSync(), n.Check.Withheld:
 		return "provision state"
 	case n.TargetPowerState != "":
 		return "power action"

@@ -151,6 +151,18 @@ func TestALateStartGetsNoTimeToShutDown(t *testing.T) { // S27
 	})
 }
 
+func TestAStopWatchesAnUnverifiedNode(t *testing.T) {
+	onGateRig(t, 1, withForcedPower, func(r *guardRig) {
+		r.want(201, "POST", "nodes", simulatedNode(r.bmcs, 0, "m0", ""))
+		require.NoError(r.t, newJobUser(r.t, r.c).ShutDown(r.t.Context(), "m0", client.Shutdown{KeepOff: "no cooling"}))
+		time.Sleep(time.Minute)
+
+		r.bmcs.BMC(0).SetPower(true)
+		time.Sleep(5 * time.Minute)
+		assert.False(r.t, r.bmcs.BMC(0).Power())
+	})
+}
+
 func TestAStopCutsNoFirmwareWrite(t *testing.T) { // S17
 	for _, after := range []time.Duration{0, time.Second, 5 * time.Second, 20 * time.Second, time.Minute} {
 		t.Run(after.String(), func(t *testing.T) {

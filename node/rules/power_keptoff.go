@@ -239,7 +239,7 @@ func (s *step) noteOffOutcome(m node.Done) {
 	}
 }
 
-// watchKeptOff takes a reading of a machine in maintenance, which is read only because it is kept off. It reports a change.
+// watchKeptOff takes a reading of a machine that is read only because it is kept off. It reports a change.
 func (s *step) watchKeptOff(m node.SyncSample) bool {
 	if m.State == node.PowerOn || m.State == node.PowerOff {
 		s.n.PowerState = m.State

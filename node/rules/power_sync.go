@@ -59,7 +59,7 @@ func (s *step) takeReading(m node.SyncSample) (changed bool) {
 		s.n.Refused = nil
 	}
 
-	if s.n.KeptOff != nil && s.n.Maintenance {
+	if s.n.KeptOff != nil && (s.n.Maintenance || s.n.ProvisionState.Row().NoSync) {
 		return s.watchKeptOff(m)
 	}
 
