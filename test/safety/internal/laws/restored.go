@@ -69,6 +69,8 @@ func (j *judge) followPower(r timeline.Request) {
 		if accepted && j.isKeptOff(r.Sent) {
 			j.meant, j.meantSince = toStayOff, r.Answered
 		}
+	case r.Intent&timeline.Readdresses != 0 && j.meant == toRun && !j.isKeptOff(r.Sent):
+		j.meant = unclear
 	case r.Intent&timeline.BeginsMaintenance != 0:
 		j.maintained = j.maintained || accepted
 	case r.Intent&timeline.Starts != 0 && accepted:
@@ -148,7 +150,7 @@ func (j *judge) noteRestore(r timeline.Request, wasKeptOff bool) {
 		j.meant = toStayOff
 	case j.meant == byItsFlow:
 		j.meant = unclear
-	case j.meant == toRun && j.maintained && wasKeptOff && !j.on && shown.TargetPower == "":
+	case j.meant == toRun && j.maintained && wasKeptOff && !j.on && shown.Power == "power off" && shown.TargetPower == "":
 		j.meant, j.inMaintenance = toStayOff, true
 	case j.meant == toRun && (shown.Maintenance || j.shutdowns > mostShutdowns), j.inMaintenance && !j.maintained:
 		j.meant = unclear

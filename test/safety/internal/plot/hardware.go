@@ -133,7 +133,7 @@ func (u *user) mistypeAddress() {
 }
 
 func (u *user) readdress(m *model.Machine) {
-	u.try(timeline.Request{Text: fmt.Sprintf("set the address of m%d", m.Index)}, func() error { return u.play.site.Readdress(u.Node, m.Address) })
+	u.try(timeline.Request{Text: fmt.Sprintf("set the address of m%d", m.Index), Intent: timeline.Readdresses}, func() error { return u.play.site.Readdress(u.Node, m.Address) })
 }
 
 func (u *user) needsCorrection() bool { return u.play.site.Astray(u.Node) || u.OtherMachine() != nil }

@@ -36,6 +36,7 @@ const (
 	SwitchesOff                          // a power-off that is no stop
 	KeepsOff                             // an emergency stop for Request.Reason
 	Restores                             // ends the stops with Request.Reason; "" = with any, if all have the same
+	Readdresses                          // the node gets another BMC, and forgets what it knew of the last one
 	BeginsMaintenance                    // for a user's own reason
 )
 

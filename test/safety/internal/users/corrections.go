@@ -36,7 +36,7 @@ func (u *user) correctAddress(n map[string]any) bool {
 	if text(n, "driver_info/"+key) == address {
 		return true
 	}
-	corrected := u.patch(timeline.Request{Text: "correct the BMC's address to " + address}, "driver_info/"+key, address)
+	corrected := u.patch(timeline.Request{Text: "correct the BMC's address to " + address, Intent: timeline.Readdresses}, "driver_info/"+key, address)
 	if !corrected {
 		u.abortHold(n)
 	}

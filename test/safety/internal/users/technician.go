@@ -116,7 +116,7 @@ func (t *technician) followAdvice() bool {
 		for _, fix := range advice.Addresses(t.stops[u]) {
 			t.advised = true
 			clear(t.read)
-			r := timeline.Request{Text: "as advised, set the address of " + fix.Node + " to " + fix.Address}
+			r := timeline.Request{Text: "as advised, set the address of " + fix.Node + " to " + fix.Address, Intent: timeline.Readdresses}
 			u.ask(r, func() result { return u.run("node", "set", fix.Node, "bmc="+fix.Address) })
 		}
 		if advice.Accepts(t.stops[u]) {
