@@ -4,6 +4,8 @@
 package main
 
 import (
+	"net/http"
+	"net/http/httptest"
 	"testing"
 
 	"github.com/stretchr/testify/assert"
@@ -35,5 +37,17 @@ func TestAFleetIsKeptOffAndRestored(t *testing.T) { // P15
 		{"on --select stayed_off=true", `(?s)^1\n.*n3.*start it by its name`},
 	} {
 		assert.Regexp(t, row[1], transcript("node power "+row[0]), row[0])
+	}
+}
+
+func TestAStopWithoutAQuorumSaysThatNothingWasStopped(t *testing.T) { // P15
+	slow.Test(t, "the command waits for an election")
+	api := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
+		w.Header().Set("Ferrite-Unchanged", "1")
+		http.Error(w, "There is no leader.", http.StatusServiceUnavailable)
+	}))
+	defer api.Close()
+	for _, targets := range []string{"--select *", "n1"} {
+		assert.Regexp(t, "(?s)^1\n.*no machine was stopped", transcript("node power off "+targets+" --keep-off heat --yes --timeout 2s --api "+api.URL))
 	}
 }

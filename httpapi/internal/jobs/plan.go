@@ -107,6 +107,7 @@ func (w work) plan(targets []inventory.JobTarget) (*loss.Plan, error) {
 		gcburst.Begin()
 	}
 	w.maintenance = w.maintenanceOf(targets)
+	w.refusedRestore = w.checkRestore(targets)
 	w.imageURLs = imageURLs(w.c.Images)
 	writes := w.findWrites(targets)
 
@@ -152,7 +153,7 @@ func (w work) plan(targets []inventory.JobTarget) (*loss.Plan, error) {
 	}
 	plan.Warnings = append(plan.Warnings, w.s.TeardownWarnings(lost, erased, w.c.Who)...)
 	plan.Warnings = append(plan.Warnings, w.startingJobs(targets)...)
-	if err := cmp.Or(w.checkReason(targets), w.checkRestore(targets)); err != nil {
+	if err := cmp.Or(w.checkReason(targets), w.refusedRestore); err != nil {
 		_, plan.Refusal = w.c.StatusOf(err, 0)
 	}
 	if w.spec.UpdatesFirmware() {

@@ -132,6 +132,9 @@ func (w work) ofKeepOff(n *node.Node) loss.Loss {
 // ofRestore names the machines that stay off although they ran.
 func (w work) ofRestore(n *node.Node) loss.Loss {
 	l, reason := loss.Loss{InUse: n.InUse()}, reasonIn(w.body)
+	if w.refusedRestore != nil {
+		return l
+	}
 	if left := n.StopsAfter(reason); len(left) > 0 {
 		text := fmt.Sprintf("The machine stays kept off, for the reason %q.", left[0].Reason)
 		l.Notices = []loss.Notice{{Kind: stillKeptOff, Text: text}}

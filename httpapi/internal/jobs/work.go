@@ -35,6 +35,8 @@ type work struct {
 	deployment *instance.Request // in that body; nil = there is none
 	viewer     *obstacle.Viewer
 
+	refusedRestore error // in a plan: why the job would be refused as a whole
+
 	maintenance *loss.Maintenance // nil = the job neither sets nor ends one
 	imageURLs   map[string]string // of the named images
 }

@@ -55,8 +55,8 @@ The exit code is 1 if any node failed.` + batch.JobHelp,
 				return err
 			}
 			verb, names, err := m.VerbAndNodes(c, args, slices.Sorted(maps.Keys(powerVerbs)))
-			if err != nil && stop.keepOff != "" {
-				return nothingStopped(err)
+			if stop.keepOff != "" && wasNotTaken(err) {
+				return errNothingStopped
 			}
 			if err != nil {
 				return err
@@ -82,8 +82,7 @@ The exit code is 1 if any node failed.` + batch.JobHelp,
 			}
 			if stop.keepOff != "" {
 				m.OfferJob(api, job, "kept off")
-				m.PreferJob(nil)
-				return m.Run(c, "keep off", names, acceptedOnly(m, send))
+				return runStop(c, m, names, send)
 			}
 			m.OfferJob(api, job, m.Awaited(string(v.want)))
 			return m.Run(c, "power "+verb, names, func(ctx context.Context, name string) (string, error) {

@@ -5,9 +5,10 @@ package node
 
 import (
 	"context"
-	"fmt"
+	"errors"
 	"net/http"
 	"strings"
+	"sync/atomic"
 	"time"
 	"unicode/utf8"
 
@@ -77,12 +78,33 @@ func acceptedOnly(m *batch.Runner, send func(context.Context, string) error) fun
 	}
 }
 
-// nothingStopped completes the error of an emergency stop that has failed before it reached a node.
-func nothingStopped(err error) error {
-	if client.Status(err) != http.StatusServiceUnavailable {
+// errNothingStopped is the error of an emergency stop that the cluster has not taken.
+var errNothingStopped = errcode.Mark(errcode.Unavailable, errors.New(`no machine was stopped, because the cluster cannot take changes now. `+
+	`"ferrite cluster members" shows which conductors are missing. Bring most of them back, or use the BMCs, and then repeat this command`))
+
+// wasNotTaken reports whether the cluster has refused a request without any effect, as it does without a quorum.
+func wasNotTaken(err error) bool {
+	answer, ok := errors.AsType[*client.Error](err)
+	return ok && answer.Status == http.StatusServiceUnavailable && answer.Unchanged
+}
+
+// runStop runs an emergency stop, and says so if it has reached no node.
+func runStop(c *cobra.Command, m *batch.Runner, names []string, send func(context.Context, string) error) error {
+	var refused, reached atomic.Bool
+	m.PreferJob(nil)
+	err := m.Run(c, "keep off", names, acceptedOnly(m, func(ctx context.Context, name string) error {
+		err := send(ctx, name)
+		if wasNotTaken(err) {
+			refused.Store(true)
+		} else {
+			reached.Store(true)
+		}
 		return err
+	}))
+	if refused.Load() && !reached.Load() {
+		return errNothingStopped
 	}
-	return fmt.Errorf("no machine was stopped: %w\nRepeat the command once most conductors run. If that takes too long, use the BMCs: see POWER-CUT.md", err)
+	return err
 }
 
 func newPowerRestore(a *cmdutil.API) *cobra.Command {
