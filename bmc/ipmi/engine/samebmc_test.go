@@ -129,7 +129,12 @@ func TestRefusedLoginTwice(t *testing.T) {
 	if len(b.wire.sent) != 0 {
 		t.Fatalf("%d packets were sent meanwhile: wanted none", len(b.wire.sent))
 	}
-	c := p.mutate(bmc.On, bmctest.Permit{}) // a user request
+	if o := <-p.mutate(bmc.Off, bmctest.Permit{}).done; !o.unasked || len(b.wire.sent) != 0 {
+		t.Fatalf("the conductor's own command got %+v after %d packets: wanted none", o, len(b.wire.sent))
+	}
+	c := &Call{Request: chassis(bmc.On), Priv: rmcp.PrivOperator, Mutating: true, Permit: bmctest.Permit{}, By: "a user", done: make(chan outcome, 1)}
+	b.sh.request(&request{rec: p.r, call: c})
+	b.sh.pump()
 	if _, ids := b.handshakes(rmcp.PayloadOpenRequest); len(ids) != 1 {
 		t.Fatalf("%d handshakes for a command: wanted one", len(ids))
 	}
