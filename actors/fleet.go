@@ -60,7 +60,7 @@ type Fleet struct {
 	updating sync.Mutex               // one Update at a time
 
 	givingWay sync.Map // operation id -> context.CancelFunc of a wait that a request may end
-	switching sync.Map // operation id -> powerChange
+	switching sync.Map // operation id -> replaceable
 	workers   dispatcher
 	flows     *flow.Control
 	reads     singleflight.Group // readings of machines, by node, revision and message

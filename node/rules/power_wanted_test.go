@@ -235,3 +235,15 @@ func TestAChildThatGoesOffWithAStoppedParentHasStayedOff(t *testing.T) { // P8, 
 	require.Nil(t, r.n.Intent)
 	require.True(t, r.n.StayedOff())
 }
+
+func TestARestoreThatFailsBeforeTheStopsAnswerCanBeRepeated(t *testing.T) { // P15
+	r := installed(t, node.Manageable)
+	r.env.Policy.ForcePower = false
+	r.n.PowerState = node.PowerOn
+	r.send(node.KeepOff{Reason: "a false alarm"})
+	r.send(node.RestorePower{})
+	r.send(node.Done{Op: r.n.Intent.ID, Count: r.n.Intent.Count, Err: "refused", State: node.PowerOff})
+
+	r.send(node.SyncSample{Rev: r.n.Rev, State: node.PowerOff})
+	require.True(t, r.n.StayedOff())
+}

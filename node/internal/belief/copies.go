@@ -69,7 +69,7 @@ const pressVersion = 9
 
 // PressRemains is CopyRemains for an acknowledged press of the button.
 func PressRemains(env *node.Env, n *node.Node, left time.Duration) {
-	if v := env.Facts.ClusterVersion; v != 0 && v < pressVersion {
+	if !env.Facts.HasVersion(pressVersion) {
 		CopyRemains(env, n, node.PowerOff, left)
 	} else if left > PressLeft(env, n) {
 		setPress(n, env.Now.Add(left))

@@ -48,7 +48,7 @@ func settleWanted(old, n *node.Node) {
 		n.WantedPower = ""
 	case n.WantedPower == node.PowerOff && (n.TargetPowerState == node.PowerOn || !n.InUse()):
 		n.WantedPower = ""
-	case n.WantedPower == n.PowerState:
+	case n.WantedPower == n.PowerState && !n.ErrorIs(node.NoteNotRestored): // that record may be from before the stop's power-off
 		n.WantedPower = ""
 	}
 }
