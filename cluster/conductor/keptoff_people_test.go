@@ -64,7 +64,11 @@ func TestARestoreEndsOnlyItsOwnReason(t *testing.T) {
 }
 
 func TestARestoreStartsWhatWasMeantToRun(t *testing.T) {
-	onGateRig(t, 3, withForcedPower, func(r *guardRig) {
+	withLimit := func(c *Config) { // as by default, a teardown is first tried as a dry run
+		withForcedPower(c)
+		c.MaxTeardowns = 5
+	}
+	onGateRig(t, 3, withLimit, func(r *guardRig) {
 		t, u := r.t, newJobUser(r.t, r.c)
 		const switchedOff, deleted, tripped = 0, 1, 2
 		for i := range 3 {

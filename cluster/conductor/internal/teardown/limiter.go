@@ -14,6 +14,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"ferrite/internal/errcode"
 	"ferrite/node"
 	"ferrite/node/flowplan"
 	"ferrite/node/gate"
@@ -132,7 +133,7 @@ func (g guard) tearDown(ctx context.Context, uuid string, meta node.Meta, m node
 	trial := meta // a request that the rules refuse must neither take the place of another nor trip the limit
 	trial.Ticket, trial.DryRun, trial.Waits = node.Ticket{}, true, true
 	if _, err := g.next.Do(ctx, uuid, trial, m); err != nil {
-		return nil, err
+		return nil, g.showToStop(ctx, uuid, meta, m, err)
 	}
 	request := 1 + rand.Uint32N(math.MaxUint32)
 	if err := g.take(ctx, uuid, request, meta, m); err != nil {
@@ -145,6 +146,29 @@ func (g guard) tearDown(ctx context.Context, uuid string, meta node.Meta, m node
 		_ = g.update(ctx, func(r *Record, _ time.Time) bool { return r.uncount(uuid, request) }) // or it stays counted, which is safe
 	}
 	return value, err
+}
+
+// showToStop lets a node that is kept off refuse the real request too, because it remembers a refused teardown (P15). The request holds
+// only for a version of the node that refuses it, so nothing is torn down uncounted.
+func (g guard) showToStop(ctx context.Context, uuid string, meta node.Meta, m node.Msg, refusal error) error {
+	if e, ok := errors.AsType[*node.Error](refusal); !ok || e.Code != errcode.KeptOff {
+		return refusal
+	}
+	for range maxChecks {
+		n, found := g.store.Node(uuid)
+		if !found || n.KeptOff == nil {
+			break
+		}
+		meta.If = node.Precondition{Kind: uint8(persistence.KindNode), UUID: uuid, Version: n.Outer}
+		_, err := g.next.Do(ctx, uuid, meta, m)
+		if e, ok := errors.AsType[*node.Error](err); !ok || e.Kind != node.PreconditionFailed {
+			return err
+		}
+		if _, err := g.store.ReadIndex(ctx); err != nil {
+			break
+		}
+	}
+	return refusal
 }
 
 // take counts a machine, or else trips the limit.
