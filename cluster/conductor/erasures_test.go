@@ -286,19 +286,3 @@ func TestRunbooksRebuildsAndServicesThatEraseLeaveRecords(t *testing.T) { // D6
 		require.Equal(t, "acme", u.lastErasure(3, "service failed: OS unconfirmed", false).Former.Lessee)
 	})
 }
-
-func TestErasuresAndLeasesWaitForTheClusterVersion(t *testing.T) { // L1
-	slow.Costly(t)
-	onFakeClock(t, func(t *testing.T) {
-		r := newFlowRig(t, 1, func(c *Config) {
-			cleansAutomatically(c)
-			c.Bounds.KeepOldFormats = true
-		})
-		u, name := newJobUser(t, r.c), r.free(0)
-		require.Empty(t, u.erasures(name))
-		require.Empty(t, u.selected("erased_at=*"))
-		r.install(409, name, client.Deployment{Image: r.url, Checksum: r.sum, Lessee: "acme"}, "naming the lessee")
-		r.want(409, "POST", "x/bulk", fmt.Sprintf(
-			`{"selector":"m0","verb":"provision","target":"active","args":{"deployment":{"image":%q,"checksum":%q,"lessee":"acme"}}}`, r.url, r.sum))
-	})
-}

@@ -33,7 +33,8 @@ func TestOnlyPackageBeliefWritesItsFields(t *testing.T) { // P2
 			if err != nil {
 				t.Fatal(err)
 			}
-			if !strings.HasSuffix(name, "_test.go") && beliefWrite.Match(code) {
+			onlyConverts := name == "node/record_oldstop.go" // between two stored forms of one belief
+			if !strings.HasSuffix(name, "_test.go") && !onlyConverts && beliefWrite.Match(code) {
 				t.Errorf("%s has %q: report the event to node/internal/belief instead", name, beliefWrite.Find(code))
 			}
 		}
