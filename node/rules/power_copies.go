@@ -73,6 +73,10 @@ const packetLife = 10 * time.Second
 func (s *step) lingers(was *node.Intent, state node.PowerState) time.Duration {
 	whole := belief.HoldTime(&s.env)
 	done, answered := s.msg.(node.Done)
+	stillWaited := state == node.PowerOn && belief.CopyLeft(&s.env, s.old, node.PowerOff) > s.env.Policy.Valid
+	if !answered && stillWaited && s.mine(was.Owner) { // it has sent nothing, and its permits end before that wait
+		return 0
+	}
 	if !answered && awaitsShutdown(was) && s.mine(was.Owner) { // its command was sent at the beginning of the phase
 		return min(whole, whole+s.env.Policy.ChangeTimeout-s.env.Since(was.Phased))
 	}

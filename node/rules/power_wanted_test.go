@@ -247,3 +247,11 @@ func TestARestoreThatFailsBeforeTheStopsAnswerCanBeRepeated(t *testing.T) { // P
 	r.send(node.SyncSample{Rev: r.n.Rev, State: node.PowerOff})
 	require.True(t, r.n.StayedOff())
 }
+
+func TestAStopDoesNotWatchForAStartThatWasStillWaiting(t *testing.T) { // P15, S27
+	r := installed(t, node.Active)
+	r.n.PowerState, r.n.Copies = node.PowerOff, &node.Copies{OffTill: r.env.Now.Add(2 * time.Minute)}
+	r.send(node.SetPower{Target: node.PowerOn})
+	r.send(node.KeepOff{Reason: "no cooling"})
+	require.Zero(t, r.n.Copies.OnTill)
+}
