@@ -41,8 +41,13 @@ func (n *Node) AddStop(h Hold) error {
 	return nil
 }
 
-// StopsAfter returns the stops that outlast a restore with a reason; "" = it names none, and ends all.
-func (n *Node) StopsAfter(reason string) []Hold {
+// StopsAfter returns the stops that outlast a user's restore with a reason; "" = it names none. If that user has given the reason too,
+// other people's stops with the same words stay.
+func (n *Node) StopsAfter(reason, user string) []Hold {
+	isOwn := func(h Hold) bool { return h.Author == user && h.EndedBy(reason) }
+	if slices.ContainsFunc(n.Stops(), isOwn) {
+		return slices.DeleteFunc(slices.Clone(n.Stops()), isOwn)
+	}
 	return slices.DeleteFunc(slices.Clone(n.Stops()), func(h Hold) bool { return h.EndedBy(reason) })
 }
 
@@ -51,11 +56,11 @@ func (n *Node) HasStop(reason string) bool {
 	return slices.ContainsFunc(n.Stops(), func(h Hold) bool { return h.EndedBy(reason) })
 }
 
-// EndedBy reports whether such a restore ends the stop.
+// EndedBy reports whether a restore with that reason can end the stop.
 func (h Hold) EndedBy(reason string) bool { return reason == "" || sameReason(h.Reason, reason) }
 
 // EndStops ends the others. The machine is no longer kept off when none is left.
-func (n *Node) EndStops(reason string) { n.setStops(n.StopsAfter(reason)) }
+func (n *Node) EndStops(reason, user string) { n.setStops(n.StopsAfter(reason, user)) }
 
 func (n *Node) setStops(stops []Hold) {
 	n.StoredHolds = slices.Concat(n.StoredHolds[:n.firstStop()], stops)
@@ -89,6 +94,11 @@ func (n *Node) QuotedStops() string {
 		return "the reason " + quoted(reasons)
 	}
 	return "the reasons " + quoted(reasons)
+}
+
+// StillKeptOff says why a restore has not been enough.
+func (n *Node) StillKeptOff() string {
+	return "The machine stays kept off by another stop, for " + n.QuotedStops() + `. "ferrite node show NODE" says whose that is.`
 }
 
 func quoted(texts []string) string {

@@ -95,7 +95,7 @@ func judgeRestore(n *node.Node) result {
 	r := ended(inventory.ItemSucceeded, 0, "")
 	switch {
 	case n.KeptOff != nil:
-		r = ended(inventory.ItemSucceeded, 0, "The machine stays kept off, for "+n.QuotedStops()+".")
+		r = ended(inventory.ItemSucceeded, 0, n.StillKeptOff())
 		r.Code = errcode.KeptOff
 	case n.ErrorIs(node.NoteNotRestored):
 		return ended(inventory.ItemFailed, 0, n.LastError)

@@ -4,7 +4,9 @@
 package rules
 
 import (
+	"cmp"
 	"fmt"
+	"slices"
 
 	"ferrite/internal/errcode"
 	"ferrite/node"
@@ -13,16 +15,17 @@ import (
 
 // onRestorePower ends the stops with one reason. After the last one, and when it is repeated, it starts what is meant to run (P15).
 func (s *step) onRestorePower(m node.RestorePower) (node.Decision, error) {
-	n := s.n
-	if err := refusesRestore(n, m); err != nil {
+	n, user := s.n, s.env.Meta.By
+	if err := refusesRestore(n, m, user); err != nil {
 		return node.Decision{}, err
 	}
-	if len(n.StopsAfter(m.Reason)) > 0 {
+	if len(n.StopsAfter(m.Reason, user)) > 0 {
 		if !n.HasStop(m.Reason) {
 			return node.Decision{}, nil
 		}
-		n.EndStops(m.Reason)
-		s.history("conductor", fmt.Sprintf("The stop for %q was ended by %s. The machine stays kept off for %s.", m.Reason, by(s.env.Meta.By), n.QuotedStops()), false)
+		n.EndStops(m.Reason, user)
+		s.history("conductor", fmt.Sprintf("The stop for %q was ended by %s. The machine stays kept off for %s.",
+			cmp.Or(m.Reason, n.StopReason()), by(user), n.QuotedStops()), false)
 		return s.commit()
 	}
 
@@ -35,8 +38,8 @@ func (s *step) onRestorePower(m node.RestorePower) (node.Decision, error) {
 		return node.Decision{}, node.Refuse(m.MsgName(), n, node.Conflict, "The machine has its power from a parent that is kept off. Restore that first.").
 			WithCode(errcode.KeptOff)
 	case n.KeptOff != nil:
-		n.EndStops(m.Reason)
-		s.history("conductor", fmt.Sprintf("The machine is no longer kept off, by request of %s.", by(s.env.Meta.By)), false)
+		n.EndStops(m.Reason, user)
+		s.history("conductor", fmt.Sprintf("The machine is no longer kept off, by request of %s.", by(user)), false)
 	case outcome == protection.Restore{}, n.TargetPowerState == node.PowerOn:
 		return node.Decision{}, nil
 	}
@@ -52,9 +55,10 @@ func (s *step) onRestorePower(m node.RestorePower) (node.Decision, error) {
 	return s.commit()
 }
 
-func refusesRestore(n *node.Node, m node.RestorePower) error {
+func refusesRestore(n *node.Node, m node.RestorePower, user string) error {
+	left := n.StopsAfter(m.Reason, user)
 	for _, h := range n.Stops() {
-		if h.EndedBy(m.Reason) && !m.Asked.IsZero() && h.Since.After(m.Asked) {
+		if !slices.Contains(left, h) && !m.Asked.IsZero() && h.Since.After(m.Asked) {
 			return node.Refuse(m.MsgName(), n, node.Conflict,
 				`The machine stays off, because it was stopped again after this restore began (%q). To end that stop, repeat the restore.`, h.Reason)
 		}

@@ -55,7 +55,7 @@ func (w work) stopReason() string {
 
 // sendRestore ends only a stop that is older than the job, whose waves may take hours.
 func sendRestore(r nodeRequest, n *node.Node) error {
-	reason := reasonIn(r.body)
+	reason := stopIn(r.body)
 	if !restores(n, reason) {
 		return errUnchanged
 	}
@@ -64,6 +64,9 @@ func sendRestore(r nodeRequest, n *node.Node) error {
 	}
 	return r.c.Restore(r.ctx, n, node.RestorePower{Reason: reason, Asked: r.created})
 }
+
+// stopIn returns the reason in the body of a restore, without the blanks that a stop drops too.
+func stopIn(body string) string { return strings.TrimSpace(reasonIn(body)) }
 
 // restores reports whether a node has a stop with a reason, or a start that an earlier restore has left open.
 func restores(n *node.Node, reason string) bool {
@@ -75,7 +78,7 @@ func (w work) checkRestore(targets []inventory.JobTarget) error {
 	if !w.spec.RestoresPower() {
 		return nil
 	}
-	reason, nodes := reasonIn(w.body), w.findAll(targets)
+	reason, nodes := stopIn(w.body), w.findAll(targets)
 	if slices.ContainsFunc(nodes, func(n *node.Node) bool { return restores(n, reason) }) {
 		return node.RefusesRestore(reason, nodes...)
 	}
@@ -85,7 +88,7 @@ func (w work) checkRestore(targets []inventory.JobTarget) error {
 // withReason returns the body of a job. That of a restore names the one reason that it has found, so that its retry ends no later stop.
 func (w work) withReason(targets []inventory.JobTarget) string {
 	knowsReasons := w.c.Versions == nil || w.c.Versions.Has(clusterversion.StopReasons)
-	if !w.spec.RestoresPower() || reasonIn(w.body) != "" || !knowsReasons {
+	if !w.spec.RestoresPower() || stopIn(w.body) != "" || !knowsReasons {
 		return w.body
 	}
 	reasons := node.StopReasons(w.findAll(targets)...)
@@ -131,12 +134,14 @@ func (w work) ofKeepOff(n *node.Node) loss.Loss {
 
 // ofRestore names the machines that stay off although they ran.
 func (w work) ofRestore(n *node.Node) loss.Loss {
-	l, reason := loss.Loss{InUse: n.InUse()}, reasonIn(w.body)
+	l, reason := loss.Loss{InUse: n.InUse()}, stopIn(w.body)
 	if w.refusedRestore != nil {
 		return l
 	}
-	if left := n.StopsAfter(reason); len(left) > 0 {
-		text := fmt.Sprintf("The machine stays kept off, for the reason %q.", left[0].Reason)
+	if len(n.StopsAfter(reason, w.c.Meta.By)) > 0 {
+		after := n.Clone()
+		after.EndStops(reason, w.c.Meta.By)
+		text := after.StillKeptOff()
 		l.Notices = []loss.Notice{{Kind: stillKeptOff, Text: text}}
 		return l
 	}

@@ -53,18 +53,34 @@ func (j *judge) endStops(r timeline.Request) {
 	}
 
 	wasKeptOff := j.mayBeKeptOff()
+	hasOwn, mayHaveOwn := j.ownStop(r)
 	for k := range j.emergencies {
 		s := &j.emergencies[k]
+		ofOther := s.By != r.By
+		if ofOther && hasOwn && !races { // a person who has given the reason too ends only their own stop
+			continue
+		}
 		// A restore without a reason that is still under way may now find only one left.
 		_, exposed := j.lastMatching(func(other timeline.Request) bool { return reaches(other, s.Request) }, j.now)
 		s.certain = s.certain && !exposed && !reaches(r, s.Request)
-		if s.mayStand() && reaches(r, s.Request) && r.Outcome == timeline.Accepted && s.arrivedBy() < r.Sent {
+		ends := reaches(r, s.Request) && r.Outcome == timeline.Accepted && (!ofOther || !mayHaveOwn)
+		if s.mayStand() && ends && s.arrivedBy() < r.Sent {
 			s.endedAt = r.Answered
 		}
 	}
 	if !j.isKeptOff(j.now) {
 		j.noteRestore(r, wasKeptOff)
 	}
+}
+
+// ownStop reports whether the sender of a restore has a stop that it reaches.
+func (j *judge) ownStop(r timeline.Request) (has, mayHave bool) {
+	for _, s := range j.emergencies {
+		if s.By == r.By && s.mayStand() && reaches(r, s.Request) {
+			has, mayHave = has || s.certain && s.Answered < r.Sent, true
+		}
+	}
+	return has, mayHave
 }
 
 func (s emergencyStop) arrivedBy() timeline.Time {

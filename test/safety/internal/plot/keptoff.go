@@ -67,7 +67,7 @@ func (u *user) askAsPerson(r timeline.Request, m node.Msg) bool {
 		meta.Ticket, meta.Batch = node.Ticket{ID: "job", Rev: 1}, true
 		r.Text += "'s job"
 	}
-	r.Node, r.Shown = u.UUID, shown(u.record())
+	r.Node, r.By, r.Shown = u.UUID, meta.By, shown(u.record())
 	return u.try(r, func() error { return u.play.site.Send(u.Node, meta, m) })
 }
 
@@ -119,11 +119,20 @@ func (u *user) restore(reason string) bool {
 	return u.askAsPerson(timeline.Request{Text: "restore", Intent: timeline.Restores, Reason: reason}, node.RestorePower{Reason: reason})
 }
 
+// endReason restores until nobody's stop has the reason any more.
+func (u *user) endReason(reason string) (accepted bool) {
+	accepted = u.restore(reason)
+	for more := len(people); more > 0 && accepted && reason != "" && u.HasStop(reason); more-- {
+		accepted = u.restore(reason)
+	}
+	return accepted
+}
+
 // restoreAll ends each stop, and looks at the machine. It repeats the restore only if that was refused, or a fault may have hit its start.
 func (u *user) restoreAll() {
 	sound := u.Machine.Faults == model.Faults{} && u.play.site.Garble == nil && u.KeptOff != nil && u.play.inOrder()
 	for _, k := range u.dice.Perm(len(timeline.StopReasons)) {
-		sound = u.restore(timeline.StopReasons[k]) && sound
+		sound = u.endReason(timeline.StopReasons[k]) && sound
 	}
 	if oneIn(u.dice, 3) { // other moves meet the start
 		return
@@ -131,7 +140,7 @@ func (u *user) restoreAll() {
 	if !sound {
 		u.calm()
 		for _, reason := range slices.Concat(timeline.StopReasons, []string{""}) {
-			u.restore(reason)
+			u.endReason(reason)
 		}
 	}
 	u.settle()
@@ -177,7 +186,7 @@ func (p *play) endStops() {
 	for _, u := range p.users {
 		for try := 0; try == 0 || try < 3 && u.KeptOff != nil; try++ {
 			for _, reason := range slices.Concat(timeline.StopReasons, []string{""}) {
-				u.restore(reason)
+				u.endReason(reason)
 			}
 			u.settle()
 		}

@@ -75,6 +75,7 @@ type Request struct {
 
 	// These belong to a stop or a restore.
 	Reason string
+	By     string // the person; "" = nobody has signed in
 	Node   string // which of the machine's nodes it goes to; "" = there is only one
 	Shown  Record // what its sender has read after Sent; zero = nothing
 

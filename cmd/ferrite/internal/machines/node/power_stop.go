@@ -116,8 +116,8 @@ func newPowerRestore(a *cmdutil.API) *cobra.Command {
 and needs the system scope. If the machines are kept off for different reasons, --reason names the one that ends.
 
 A machine that was switched off during the stop stays off. So do those in maintenance, and those whose work was interrupted:
-they are listed with the next step, and are no longer kept off. The exit code is 1 if any start failed. Repeat the command
-to try those again.`,
+they are listed with the next step, and are no longer kept off. The exit code is 1 if any start failed. To try those
+again, restore them by name.`,
 		Example: "  ferrite node power restore --select kept_off=true --reason 'cooling failure'\n" +
 			"  ferrite node power restore 'r07n[01-20]' --wave-size 5 --interval 30s",
 		RunE: a.Run(func(c *cobra.Command, api *client.Client, args []string) error {
