@@ -116,7 +116,8 @@ func RefusesRestore(reason string, nodes ...*Node) error {
 		return nil
 	}
 	return &Error{Op: RestorePower{}.MsgName(), Kind: Conflict, Code: errcode.SeveralReasons, Text: "Nothing was restored, because the stops have " +
-		"different reasons: " + quoted(reasons) + `. Name the one that is over, with --reason TEXT ("reason" in the API).`}
+		"different reasons: " + quoted(reasons) +
+		`. Name the one that is over, with "ferrite node power restore NODES --reason TEXT", or with "reason" in the API.`}
 }
 
 // WithdrawnByStop reports whether the node is available, but kept off. Ironic's API has no word for that but maintenance, and without

@@ -193,7 +193,7 @@ func TestARefusedCommandIsRepeatedBeforeAnyReading(t *testing.T) { // S29
 			r.switchOff()
 			assert.EqualValues(t, 1, asked.Load())
 			assert.Positive(t, r.bmc.Stats().TurnedAway)
-			assert.NoError(t, <-checked)
+			require.NoError(t, <-checked)
 			assert.Equal(t, 1, r.bmc.Stats().Logins)
 		})
 	}

@@ -74,7 +74,7 @@ func Explain(p Protection, visible bool) Obstacle {
 	case p.Kind == gate.KeptOff && of.KeptOff != nil:
 		o.Reason = "An operator keeps the machine off, for " + of.QuotedStops() + "."
 		if len(node.StopReasons(of)) > 1 {
-			o.Command += " --reason TEXT"
+			o.Command = fmt.Sprintf("ferrite node power restore %s --reason TEXT", cmp.Or(of.Name, of.UUID))
 		}
 	case p.Kind == gate.SharedWithNode && of.Shared != "": // that note names the other node
 		o.Reason = of.Shared
