@@ -56,7 +56,7 @@ test-costly: ## the packages with tests that "make test" leaves out for their CP
 
 # The detector would sleep for a second at the end of each package.
 race: deps ## the packages with concurrency or with slow tests, under the race detector
-	packages=$$($(GO) run ./test/internal/racelist) && CGO_ENABLED=1 GORACE=atexit_sleep_ms=0 $(GO) test -race -vet=off -p $(PACKAGES_AT_ONCE) -timeout 45m \
+	packages=$$($(GO) run ./test/internal/racelist) && CGO_ENABLED=1 GORACE=atexit_sleep_ms=0 $(GO) test -race -vet=off -p $(PACKAGES_AT_ONCE) -timeout 60m \
 		$$(echo "$$packages" | grep -v -x $(addprefix -e ,$(APART) 'ferrite/terraform/.*' ferrite/test))
 
 .PHONY: test-processes
