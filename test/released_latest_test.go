@@ -150,11 +150,10 @@ func TestReleasedMachinesAndPersonsAreRemembered(t *testing.T) { // L1, A9, A10
 		return doc
 	}
 
-	for i := range 2 {
-		assert.Equal(t, "operator", get(notes.People["stays"][i], "/v1/x/me")["role"])
-		assert.Equal(t, "reader", get(notes.People["demoted"][i], "/v1/x/me")["role"])
-		assert.Contains(t, fmt.Sprint(get(notes.People["blocked"][i], "/v1/nodes")), "An admin blocked the user")
-	}
+	assert.Contains(t, fmt.Sprint(get(notes.People["stays"][0], "/v1/x/me")), "The session has ended") // A12: at cluster version 8
+	assert.Equal(t, "operator", get(notes.People["stays"][1], "/v1/x/me")["role"])
+	assert.Equal(t, "reader", get(notes.People["demoted"][1], "/v1/x/me")["role"])
+	assert.Contains(t, fmt.Sprint(get(notes.People["blocked"][1], "/v1/nodes")), "An admin blocked the user")
 	same(t, "0.5.0-rack.json", func() map[string]any {
 		return whole(t, func(path string) map[string]any { return get(notes.People["stays"][1], path) })
 	}, " /v1/nodes/detail nodes 4 power_state: was power off, is <nil>") // 0.5.0 has stopped that node, but hid it from Nova (I7)
